@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Protects files and folders of this machine that a service could change. The service gets a copy,
- * or a new volume if the folder is empty or missing. Mounts that are read-only stay as they are.
+ * Protects host files and folders that a service could change. The service gets a copy, or a new
+ * volume if the folder is empty or missing. Mounts that are read-only stay as they are.
  */
 final class Mounts {
     /** Larger folders hold data, not settings. */
@@ -24,7 +24,7 @@ final class Mounts {
     private Mounts() {}
 
     /**
-     * Replaces the mounts of a service that could change this machine.
+     * Replaces a service's writable bind mounts.
      *
      * @param copies folder for the copies
      */
@@ -42,7 +42,8 @@ final class Mounts {
                     mount.remove(List.of("source", "bind"));
                 } else {
                     Path copy = copies.resolve(Integer.toString(i));
-                    copy(name, source, copy);
+                    // A copy of a link would still lead to the original.
+                    copy(name, source.toRealPath(), copy);
                     mount.put("source", copy.toAbsolutePath().toString());
                 }
                 volumes.set(i, mount);
