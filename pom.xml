@@ -59,12 +59,14 @@
     <!-- JUnit tags that surefire runs or skips. The profile 'nightly' runs the long tests instead. -->
     <test.groups/>
     <test.excludedGroups>containers,browser,terminal,nightly</test.excludedGroups>
-    <!-- Number of JVMs for the tests. Many tests wait for timers, processes or containers, and another JVM uses that time. -->
-    <test.forks>3</test.forks>
+    <!-- Test classes that run at the same time. They share one JVM, so each class is loaded and compiled only once. -->
+    <test.threads>4</test.threads>
     <!-- Most test JVMs live for about a minute. Without the optimising compiler they need a third less time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <test.jvm>-XX:+UseSerialGC -Xmn256m -XX:ReservedCodeCacheSize=200m --enable-native-access=ALL-UNNAMED</test.jvm>
     <skipITs>false</skipITs>
+    <!-- With another folder, the static checks can compile while the tests run. -->
+    <build.folder>target</build.folder>
     <!-- If true, the tests overwrite the golden transcripts with the current output. -->
     <raft.golden.rewrite>false</raft.golden.rewrite>
   </properties>
@@ -132,6 +134,7 @@
   </dependencies>
 
   <build>
+    <directory>${project.basedir}/${build.folder}</directory>
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
@@ -145,7 +148,15 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <forkCount>${test.forks}</forkCount>
+            <properties>
+              <configurationParameters>
+                junit.jupiter.execution.parallel.enabled=true
+                junit.jupiter.execution.parallel.mode.classes.default=concurrent
+                junit.jupiter.execution.parallel.config.strategy=fixed
+                junit.jupiter.execution.parallel.config.fixed.parallelism=${test.threads}
+                junit.jupiter.execution.parallel.config.fixed.max-pool-size=${test.threads}
+              </configurationParameters>
+            </properties>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.compiler} ${test.jvm} -XX:+EnableDynamicAgentLoading</argLine>
             <groups>${test.groups}</groups>
@@ -216,6 +227,7 @@
       <id>nightly</id>
       <properties>
         <test.groups>nightly</test.groups>
+        <test.threads>1</test.threads>
         <test.excludedGroups>containers,terminal</test.excludedGroups>
       </properties>
     </profile>
@@ -270,7 +282,7 @@
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <!-- Turned off: checks of taste (names, summaries, nested imports), and the warning about arrays in records. The
                      inner loops of the searches use such records and never compare them. -->
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/(src/test|target/generated).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:BadImport:OFF -Xep:EnumOrdinal:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ArrayRecordComponent:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/(src/test|generated-sources)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:BadImport:OFF -Xep:EnumOrdinal:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ArrayRecordComponent:OFF</arg>
                 <!-- Error Prone needs these options. If Maven runs on an older Java, the compiler is a separate process. -->
                 <arg>-J-XX:VMOptionsFile=${maven.multiModuleProjectDirectory}/.mvn/jvm.config</arg>
               </compilerArgs>
@@ -304,7 +316,7 @@
                       <artifactId>google-java-format</artifactId>
                       <version>${googlejavaformat.version}</version>
                       <classifier>all-deps</classifier>
-                      <outputDirectory>${project.build.directory}/tools</outputDirectory>
+                      <outputDirectory>${project.basedir}/target/tools</outputDirectory>
                       <destFileName>google-java-format.jar</destFileName>
                     </artifactItem>
                   </artifactItems>

@@ -4,7 +4,7 @@
 #
 # ./raft test does not use this file. It builds the same image, even without a registry.
 FROM eclipse-temurin:25-jdk AS jdk
-RUN jlink --add-modules java.base,java.management,jdk.httpserver --strip-debug --no-man-pages --no-header-files \
+RUN jlink --add-modules java.base,java.management,jdk.httpserver --no-man-pages --no-header-files \
       --generate-cds-archive --output /opt/jre
 
 FROM debian:bookworm-slim

@@ -11,7 +11,8 @@
   </parent>
   <artifactId>raft-node</artifactId>
 
-  <properties><test.forks>4</test.forks></properties>
+  <!-- The tests with real clusters mostly wait. -->
+  <properties><test.threads>8</test.threads></properties>
 
   <build>
     <finalName>raft-node</finalName>

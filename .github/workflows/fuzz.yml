@@ -17,12 +17,12 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - name: The checker's long tests
+      - name: Long tests
         run: mvn -B -Pnightly -Dquick -pl harness -am test
       - name: Keep the test reports
         if: always()
         uses: actions/upload-artifact@v4
         with:
           name: fuzz
-          path: harness/target/surefire-reports
+          path: "**/target/surefire-reports"
           retention-days: 60

@@ -22,5 +22,5 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: test-reports
-          path: "*/target/*-reports"
+          path: "**/target/*-reports"
           retention-days: 14

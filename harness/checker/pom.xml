@@ -19,7 +19,7 @@
     <maven.compiler.release>21</maven.compiler.release>
     <!-- These tests check millions of histories. With the optimising compiler they need a quarter less time. -->
     <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
-    <test.forks>2</test.forks>
+    <test.threads>2</test.threads>
   </properties>
 
   <build>

@@ -4,10 +4,12 @@ ARG JAVA
 FROM ${JAVA}
 COPY lib /opt/zookeeper
 COPY start /opt/zookeeper/start
-# Start a server once. When it ends, Java saves the loaded classes, which halves the time of all later starts.
+# Run a server until it looks for its peer. When it ends, Java saves the loaded classes, which halves the time of all later starts.
 USER 0
 RUN MY_ID=1 CONFIG="dataDir=/data\nclientPort=7001\nadmin.serverPort=7002\nserver.1=127.0.0.1:7000:7003\nserver.2=127.0.0.1:7004:7005" \
-      timeout 15 /opt/zookeeper/start; \
-    rm -rf /data/* && test -s /opt/zookeeper/classes.jsa
+      timeout 60 /opt/zookeeper/start >/tmp/log 2>&1 & \
+    while kill -0 $! && ! grep -q 'Cannot open channel' /tmp/log; do sleep 0.2; done; \
+    kill $!; wait; \
+    rm -rf /data/* /tmp/log && test -s /opt/zookeeper/classes.jsa
 USER 10001:10001
 ENTRYPOINT ["/opt/zookeeper/start"]

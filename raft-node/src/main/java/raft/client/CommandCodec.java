@@ -81,7 +81,7 @@ final class CommandCodec {
 
     private static Request readInSession(Fields in, int code) throws ProtocolException {
         if (code < PUT || code > PUT_IF_VERSION) {
-            throw in.invalid("Operation " + code + " has no place in a session.");
+            throw in.invalid("Operation " + code + " is not allowed in a session.");
         }
         long session = in.u64("the session");
         long sequence = in.u64("the sequence number");
@@ -196,7 +196,7 @@ final class CommandCodec {
         } catch (IllegalArgumentException e) {
             // The request classes check their own limits. Their messages are clauses, so make a
             // sentence.
-            throw in.invalid("That cannot be asked: " + e.getMessage() + ".");
+            throw in.invalid("Invalid request: " + e.getMessage() + ".");
         }
     }
 

@@ -96,20 +96,21 @@ public final class Credentials {
             throws IOException {
         List<X509Certificate> chain = certificates(certificate);
         try {
-            KeyStore mine = KeyStore.getInstance("PKCS12");
+            // This store stays in memory. PKCS12 would spend time on protecting it with a password.
+            KeyStore mine = KeyStore.getInstance("JKS");
             mine.load(null, null);
             mine.setKeyEntry("own", key(key), NO_PASSWORD, chain.toArray(Certificate[]::new));
             KeyManagerFactory keys =
                     KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(mine, NO_PASSWORD);
-            KeyStore believed = KeyStore.getInstance("PKCS12");
-            believed.load(null, null);
+            KeyStore trusted = KeyStore.getInstance("PKCS12");
+            trusted.load(null, null);
             for (X509Certificate authority : certificates(authorities)) {
-                believed.setCertificateEntry("ca" + believed.size(), authority);
+                trusted.setCertificateEntry("ca" + trusted.size(), authority);
             }
             TrustManagerFactory trust =
                     TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(believed);
+            trust.init(trusted);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
             return new Credentials(context, List.copyOf(names(chain.getFirst())));
@@ -183,7 +184,7 @@ public final class Credentials {
             return "it shows no certificate that an authority of tls-ca has signed";
         }
         if (text.contains("Received fatal alert")) {
-            return "it refuses the own certificate" + text.substring(text.lastIndexOf(':'));
+            return "it refuses our certificate" + text.substring(text.lastIndexOf(':'));
         }
         return "TLS failed: " + text;
     }

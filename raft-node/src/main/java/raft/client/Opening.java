@@ -52,7 +52,7 @@ final class Opening {
      * Connects and performs all handshakes.
      *
      * @param frames receives the server's bytes
-     * @throws IOException with one clause for people
+     * @throws IOException with a short, human-readable reason
      */
     Opened open(InetSocketAddress target, @Nullable Credentials credentials, FrameBuffer frames)
             throws IOException {

@@ -81,7 +81,7 @@ final class ResultCodec {
             try {
                 members.add(new Member(id, address, voter));
             } catch (IllegalArgumentException e) {
-                throw in.invalid("That is no member: " + e.getMessage() + ".");
+                throw in.invalid("Invalid member: " + e.getMessage() + ".");
             }
         }
         return new Result.Configuration(logIndex, committed, members);

@@ -52,7 +52,7 @@ public final class SessionClient implements AutoCloseable {
      */
     public SessionClient(Map<String, InetSocketAddress> nodes, @Nullable Credentials credentials) {
         if (nodes.isEmpty()) {
-            throw new IllegalArgumentException("a client needs the address of one node at least");
+            throw new IllegalArgumentException("a client needs the address of at least one node");
         }
         this.nodes = new LinkedHashMap<>(nodes);
         this.ids = new ArrayList<>(this.nodes.keySet());

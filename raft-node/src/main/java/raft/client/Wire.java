@@ -118,7 +118,7 @@ public sealed interface Wire {
                 return isOver() && !netOut.hasRemaining();
             }
             if (netIn.hasRemaining() && channel.read(netIn) < 0) {
-                throw new EOFException("the connection was closed during the handshake of TLS");
+                throw new EOFException("the connection was closed during the TLS handshake");
             }
             decrypt();
             return isOver() && !netOut.hasRemaining();

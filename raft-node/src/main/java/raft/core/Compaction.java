@@ -121,7 +121,7 @@ final class Compaction {
         Snapshot newest = snapshots.newest();
         if (snapshots.newestIndex() < log.baseIndex()) {
             throw new IllegalStateException(
-                    "the log begins behind index "
+                    "the log begins after index "
                             + log.baseIndex()
                             + ", but the newest snapshot is "
                             + newest);

@@ -28,9 +28,9 @@ final class Elections {
     /**
      * Returns whether this node may start an election.
      *
-     * <p>Learners may not, nor may nodes that are not added yet or whose removal is committed. A
-     * node whose removal may be uncommitted still may: without its election, the entry that removes
-     * it might never be committed (thesis §4.2.2, Figure 4.6).
+     * <p>Learners may not, nor may nodes that have not been added yet or whose removal is
+     * committed. A node whose removal may be uncommitted still may: without its election, the entry
+     * that removes it might never be committed (thesis §4.2.2, Figure 4.6).
      */
     boolean mayStartElection() {
         if (state.repair.isRunning()) {
@@ -50,8 +50,7 @@ final class Elections {
         }
         if (membership.latest().contains(config.self())) {
             // The leader sends nothing to a removed learner. So the learner must ask, or it would
-            // never
-            // learn of its removal.
+            // never learn of its removal.
             transitions.askForPreVotes();
         }
         electionTimer.draw(state.nowNanos());
@@ -68,9 +67,9 @@ final class Elections {
         return switch (message) {
             case Message.PreVoteRequest ignored ->
                     state.repair.isRunning() || leaderIsAlive() || leaseMayHold();
-            // A node without members waits to be added. It must not vote, even if the candidate
-            // counts it as a voter: it may be a voter that lost its disk, and then it would vote
-            // twice.
+            // A node with an empty configuration is waiting to be added. It must not vote, even if
+            // the candidate counts it as a voter: it may be a voter that lost its disk, and then it
+            // would vote twice.
             case Message.VoteRequest request ->
                     state.repair.isRunning()
                             || membership.voters().isEmpty()
@@ -192,7 +191,7 @@ final class Elections {
 
     void startElection(long requestId) {
         if (state.role() instanceof Role.Leader) {
-            state.refuse(requestId, Refusal.NOT_POSSIBLE_NOW, "This node leads already.");
+            state.refuse(requestId, Refusal.NOT_POSSIBLE_NOW, "This node is already the leader.");
         } else if (!membership.isVoter(config.self())) {
             state.refuse(
                     requestId,
@@ -203,7 +202,7 @@ final class Elections {
                     requestId,
                     Refusal.NOT_POSSIBLE_NOW,
                     "This node lost entries that it had acknowledged; it cannot start an election"
-                            + " before it has them back.");
+                            + " until it has them back.");
         } else if (leaseMayHold()) {
             // This node's own vote counts like any other, and a leader's lease may depend on it.
             state.refuse(

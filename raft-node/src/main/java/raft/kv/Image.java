@@ -192,7 +192,7 @@ public final class Image {
                 case Applied.Rejected(Refusal reason, String message) ->
                         u8(1).u8(reason.code()).bytes(Bytes.ofText(message));
                 case Applied.Forgotten() ->
-                        throw new IllegalStateException("what is forgotten is not kept");
+                        throw new IllegalStateException("a forgotten answer cannot be saved");
             }
         }
 
@@ -257,7 +257,7 @@ public final class Image {
                 throw new UnreadableSnapshotException(
                         "the snapshot has no room for "
                                 + Integer.toUnsignedString(count)
-                                + " things at byte "
+                                + " items at byte "
                                 + position());
             }
             return count;
@@ -287,7 +287,7 @@ public final class Image {
                 }
             }
             throw new UnreadableSnapshotException(
-                    "the snapshot has a thing of kind " + code + " at byte " + position());
+                    "the snapshot has an item of kind " + code + " at byte " + position());
         }
 
         private Item item(Item.Kind kind) throws IOException, UnreadableSnapshotException {
@@ -341,7 +341,7 @@ public final class Image {
                 return new Applied.Answered(ClientCodec.decodeResult(result));
             } catch (ProtocolException e) {
                 throw new UnreadableSnapshotException(
-                        "the snapshot has an answer that is none at byte " + position());
+                        "the snapshot has an invalid answer at byte " + position());
             }
         }
 

@@ -102,7 +102,8 @@ public final class KeyValueStore {
                     sessions.close(id) ? new Applied.Answered(DONE) : Sessions.expired(id);
             case Request.Admin _ ->
                     new Applied.Rejected(
-                            Refusal.UNSUPPORTED, "Administration is no command of the store.");
+                            Refusal.UNSUPPORTED,
+                            "The store does not execute administrative requests.");
         };
     }
 
@@ -208,8 +209,7 @@ public final class KeyValueStore {
         Sessions newSessions = new Sessions(sessionCountMax);
         image.sessions().forEach(newSessions::restore);
         if (newHash + newSessions.hash() != image.stateHash()) {
-            throw new UnreadableSnapshotException(
-                    "the snapshot's content does not have the hash that it names");
+            throw new UnreadableSnapshotException("the snapshot's content does not match its hash");
         }
         items = newItems;
         sessions = newSessions;

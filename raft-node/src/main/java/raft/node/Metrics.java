@@ -44,11 +44,11 @@ final class Metrics {
     private void gauges(Status status) {
         value("raft_term", "gauge", "Current term.", status.term());
         boolean leads = status.id().equals(status.leader());
-        value("raft_is_leader", "gauge", "1 where this node leads.", leads ? 1 : 0);
+        value("raft_is_leader", "gauge", "1 if this node is the leader.", leads ? 1 : 0);
         value(
                 "raft_has_leader",
                 "gauge",
-                "1 where a leader is known.",
+                "1 if a leader is known.",
                 status.leader() == null ? 0 : 1);
         value("raft_first_index", "gauge", "First entry in the log.", status.firstIndex());
         value("raft_last_index", "gauge", "Last entry of the log.", status.lastIndex());
@@ -62,11 +62,11 @@ final class Metrics {
                 status.repairTarget() == null ? 0 : 1);
         value("raft_keys", "gauge", "Keys in the store.", status.keyCount());
         Status.Space space = status.space();
-        value("raft_store_bytes", "gauge", "Memory that the store takes.", space.storeBytes());
+        value("raft_store_bytes", "gauge", "Memory that the store uses.", space.storeBytes());
         value(
                 "raft_store_max_bytes",
                 "gauge",
-                "Memory that the store may take.",
+                "Memory that the store may use.",
                 space.storeBytesMax());
         value(
                 "raft_no_space",

@@ -117,8 +117,8 @@ public final class Node implements Closeable {
      * Starts a node. If this fails, everything is closed again.
      *
      * @param fatal ends the process after an error that the node must not survive
-     * @throws IOException with one clause for people: an address is in use, the data directory is
-     *     in use or belongs to another node, or the log is damaged
+     * @throws IOException with a short, human-readable reason: an address is in use, the data
+     *     directory is in use or belongs to another node, or the log is damaged
      */
     public static Node start(NodeConfig config, Log log, Fatal fatal) throws IOException {
         List<Closeable> opened = new ArrayList<>();
@@ -149,7 +149,7 @@ public final class Node implements Closeable {
         Certificates forClients = tls != null && tls.clients() ? certificates : null;
         if (forPeers != null && !forPeers.isForAnyNode()) {
             log.warn(
-                    "the own certificate does not name "
+                    "this node's certificate does not name "
                             + Certificates.ANY_NODE
                             + ": nodes that do not know yet that this node is a member will refuse"
                             + " it");
@@ -256,7 +256,7 @@ public final class Node implements Closeable {
                         + config.clusterId()
                         + " with "
                         + wal.recovered().entries().size()
-                        + " entries behind index "
+                        + " entries after index "
                         + wal.recovered().baseIndex()
                         + " and term "
                         + wal.recovered().hardState().term()

@@ -487,7 +487,7 @@ public final class NodeCore {
         if (words.isEmpty()) {
             words =
                     refuse.reason() == Refusal.BUSY
-                            ? "Too much waits to be replicated."
+                            ? "Too many entries are waiting for replication."
                             : hint == null
                                     ? "This node is not the leader and knows of none."
                                     : "This node is not the leader.";

@@ -84,8 +84,8 @@ public final class PeerIdentities {
                 ? null
                 : "node "
                         + id
-                        + " comes with another data directory than before, so what it promised may"
-                        + " be forgotten: remove it from the cluster, then add it again";
+                        + " has a new data directory, so it may have lost its votes and entries:"
+                        + " remove it from the cluster, then add it again";
     }
 
     /**

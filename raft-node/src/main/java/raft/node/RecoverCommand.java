@@ -184,7 +184,8 @@ final class RecoverCommand {
                 wal.sync();
             } catch (IOException e) {
                 err.accept(
-                        "raft-node recover: cut short, give the command again once the disk works: "
+                        "raft-node recover: not finished; run the command again once the disk"
+                                + " works: "
                                 + Main.sentence(e));
                 return Main.CANNOT_START;
             }
@@ -255,8 +256,8 @@ final class RecoverCommand {
         // the log.
         if (options.newClusterId != null && id.equals(old)) {
             throw new NodeConfig.BadSettingException(
-                    "--new-cluster-id is the present one: nodes of the old cluster that come back"
-                            + " could not be told from new ones");
+                    "--new-cluster-id must differ from the current id, so that nodes of the old"
+                            + " cluster are refused");
         }
         return NodeConfig.nodeId(id, "--new-cluster-id").name();
     }
@@ -312,7 +313,7 @@ final class RecoverCommand {
                         + found.lastIndex()
                         + " count as committed, also where clients were told \"unknown\".");
         lines.add("What may be lost:");
-        lines.add("  All that was committed behind index " + found.lastIndex() + " by the others.");
+        lines.add("  All that was committed after index " + found.lastIndex() + " by the others.");
         lines.add("  Compare the survivors: take the one whose last entry has the greatest term,");
         lines.add("  among equals the greatest index.");
         String others = found.others();

@@ -15,7 +15,7 @@ enum Setting {
             "ID=HOST:PORT,...",
             "the cluster's first nodes and their peer addresses; any other node waits to be added",
             ""),
-    PEER_LISTEN("HOST:PORT", "where other nodes connect", "the own address in members"),
+    PEER_LISTEN("HOST:PORT", "where other nodes connect", "this node's address in members"),
     CLIENT_LISTEN("HOST:PORT", "where clients connect", ""),
     HTTP_LISTEN("HOST:PORT", "serves /status, /metrics, /health, /log and /trace", "none"),
     DATA_DIR("FOLDER", "log and snapshots; only one process may use it", ""),

@@ -340,7 +340,7 @@ public final class PeerCodec {
     private static byte[] payload(ByteBuffer in) throws PeerProtocolException {
         int sizeBytes = in.getInt();
         if (sizeBytes < 0 || sizeBytes > in.remaining()) {
-            throw new PeerProtocolException("what it holds is longer than its frame");
+            throw new PeerProtocolException("the content is longer than its frame");
         }
         byte[] payload = new byte[sizeBytes];
         in.get(payload);

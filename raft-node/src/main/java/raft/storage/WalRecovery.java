@@ -30,6 +30,8 @@ import java.util.List;
  * between the two still has the zeros of the preallocation. Flipped bits do not look like that.
  */
 final class WalRecovery {
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(4096).asReadOnlyBuffer();
+
     private static final int SECTOR_BYTES = 512;
 
     /** Contiguous entries, starting after {@code heldFrom}. */
@@ -408,7 +410,7 @@ final class WalRecovery {
         long index = start.index();
         if (index < baseIndex || (start.keepsSuffix() && index > lastIndex())) {
             throw new IllegalArgumentException(
-                    "a start behind "
+                    "a start after "
                             + index
                             + ", the log goes from "
                             + (baseIndex + 1)
@@ -422,7 +424,7 @@ final class WalRecovery {
             Entry last = entries.get((int) (index - heldFrom - 1));
             if (last.term() != start.term()) {
                 throw new IllegalArgumentException(
-                        "a start behind entry "
+                        "a start after entry "
                                 + index
                                 + " of term "
                                 + start.term()
@@ -482,11 +484,13 @@ final class WalRecovery {
 
     private static int firstNonZero(ByteBuffer bytes, int from) {
         int at = from;
-        while (at + 8 <= bytes.limit() && bytes.getLong(at) == 0) {
-            at += 8;
-        }
-        while (at < bytes.limit() && bytes.get(at) == 0) {
-            at++;
+        while (at < bytes.limit()) {
+            int length = Math.min(ZEROS.capacity(), bytes.limit() - at);
+            int found = bytes.slice(at, length).mismatch(ZEROS.slice(0, length));
+            if (found >= 0) {
+                return at + found;
+            }
+            at += length;
         }
         return at;
     }

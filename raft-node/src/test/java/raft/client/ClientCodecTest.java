@@ -154,7 +154,7 @@ class ClientCodecTest {
                 id + "01 10" + session,
                 7,
                 Refusal.INVALID,
-                "Operation 1 has no place in a session.");
+                "Operation 1 is not allowed in a session.");
         assertRefused(
                 id + "0210" + "0000000000000000 0000000000000001 0000000000000001",
                 7,
@@ -175,12 +175,12 @@ class ClientCodecTest {
                 id + "20 00 0000 0000 000003e9",
                 7,
                 Refusal.INVALID,
-                "That cannot be asked: a listing has 1 to 1000 keys, not 1001.");
+                "Invalid request: a listing has 1 to 1000 keys, not 1001.");
         assertRefused(
                 id + "41 00 02 6e21",
                 7,
                 Refusal.INVALID,
-                "That cannot be asked: a node's id has 1 to 64 letters, digits, dots, underscores"
+                "Invalid request: a node's id has 1 to 64 letters, digits, dots, underscores"
                         + " and hyphens.");
     }
 

@@ -356,9 +356,8 @@ final class ClusterTest {
                                 new Handshake.Hello(2, "lab", new NodeId("n2"), 1, 5, "n:1"),
                                 new Message.VoteReply(1, true)))
                 .isEqualTo(
-                        "node n2 comes with another data directory than before, so what it promised"
-                                + " may be forgotten: remove it from the cluster, then add it"
-                                + " again");
+                        "node n2 has a new data directory, so it may have lost its votes and"
+                                + " entries: remove it from the cluster, then add it again");
         assertThat(refusal(new Handshake.Hello(2, "lab", new NodeId("n1"), 1, 5, "n:1")))
                 .isEqualTo("both sides of the connection are node n1");
         assertThat(counter(cluster.status("n1"), "peerRefusals")).isEqualTo(4);

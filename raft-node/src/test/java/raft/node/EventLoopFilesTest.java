@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import raft.client.Request.Admin;
 import raft.client.Result;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
  */
 @Tag("cluster")
 @Timeout(120)
+@Isolated
 final class EventLoopFilesTest {
     @TempDir private Path folder;
 

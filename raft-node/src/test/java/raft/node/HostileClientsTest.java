@@ -6,6 +6,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import raft.base.Bytes;
 import raft.client.ClientCodec;
@@ -25,6 +26,7 @@ import java.util.SplittableRandom;
 
 /** Checks that a node survives any input on its ports and still serves well-behaved clients. */
 @Timeout(120)
+@Isolated
 final class HostileClientsTest {
     private static final long CALL_MILLIS = 30_000;
     private static final int ATTACK_COUNT = 300;

@@ -281,7 +281,7 @@ final class MembershipTest {
                     client,
                     new Admin.StartElection(),
                     Refusal.NOT_POSSIBLE_NOW,
-                    "This node leads already.");
+                    "This node is already the leader.");
         }
         try (ClientConnection client = cluster.client(cluster.anyBut(leader))) {
             Reply reply = client.call(new Admin.Remove("n1"), 10_000);

@@ -56,17 +56,17 @@ final class PeerIdentitiesTest {
         data.putText(PeerIdentities.FILE, "n2 0000000000000001\n");
         identities = new PeerIdentities(data);
         members(FOUNDERS);
-        assertThat(identities.objection(N2, 2)).contains("another data directory");
+        assertThat(identities.objection(N2, 2)).contains("a new data directory");
         assertThat(identities.objection(N2, 1)).isNull();
     }
 
     @Test
     void anotherDataDirectoryIsObjectedToAlsoAfterARestart() throws IOException {
         assertThat(identities.objection(N2, 1)).isNull();
-        assertThat(identities.objection(N2, 2)).contains("another data directory");
+        assertThat(identities.objection(N2, 2)).contains("a new data directory");
         identities = new PeerIdentities(data);
         members(FOUNDERS);
-        assertThat(identities.objection(N2, 2)).contains("another data directory");
+        assertThat(identities.objection(N2, 2)).contains("a new data directory");
         assertThat(identities.objection(N2, 1)).isNull();
     }
 
@@ -85,7 +85,7 @@ final class PeerIdentitiesTest {
         members(ALONE);
         members(AGAIN);
         assertThat(identities.objection(N2, 2)).isNull();
-        assertThat(identities.objection(N2, 3)).contains("another data directory");
+        assertThat(identities.objection(N2, 3)).contains("a new data directory");
     }
 
     /** A node that receives a snapshot does not see the configuration without the member. */
@@ -94,7 +94,7 @@ final class PeerIdentitiesTest {
         assertThat(identities.objection(N2, 1)).isNull();
         members(AGAIN);
         assertThat(identities.objection(N2, 2)).isNull();
-        assertThat(identities.objection(N2, 1)).contains("another data directory");
+        assertThat(identities.objection(N2, 1)).contains("a new data directory");
         members(added(9));
         assertThat(identities.objection(N2, 3)).isNull();
     }
@@ -103,9 +103,9 @@ final class PeerIdentitiesTest {
     void aRemovalThatMayBeTakenBackExcusesNobody() throws IOException {
         assertThat(identities.objection(N2, 1)).isNull();
         identities.configured(ALONE);
-        assertThat(identities.objection(N2, 2)).contains("another data directory");
+        assertThat(identities.objection(N2, 2)).contains("a new data directory");
         identities.configured(FOUNDERS);
-        assertThat(identities.objection(N2, 2)).contains("another data directory");
+        assertThat(identities.objection(N2, 2)).contains("a new data directory");
     }
 
     /** Only the data directory that the node has after it was added is remembered. */
@@ -116,7 +116,7 @@ final class PeerIdentitiesTest {
         assertThat(identities.objection(N2, 2)).isNull();
         members(AGAIN);
         assertThat(identities.objection(N2, 2)).isNull();
-        assertThat(identities.objection(N2, 3)).contains("another data directory");
+        assertThat(identities.objection(N2, 3)).contains("a new data directory");
     }
 
     @Test

@@ -79,7 +79,7 @@ final class PeersTest {
         members(FOUNDERS, FOUNDERS);
         assertThat(peers.objection(hello(N2, 2))).isNull();
         members(FOUNDERS, of("n2"));
-        assertThat(peers.objection(hello(N2, 9))).contains("another data directory");
+        assertThat(peers.objection(hello(N2, 9))).contains("a new data directory");
         members(of("n2"), of("n2"));
         assertThat(peers.objection(hello(N2, 9))).isNull();
     }

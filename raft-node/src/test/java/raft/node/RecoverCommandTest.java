@@ -169,7 +169,7 @@ final class RecoverCommandTest {
                 "--members names n2, but the data directory is that of n3",
                 "--members",
                 "n2=a:1");
-        refused(254, "--new-cluster-id is the present one", "--new-cluster-id", "lab");
+        refused(254, "--new-cluster-id must differ", "--new-cluster-id", "lab");
         refused(254, "--new-cluster-id must be 1 to 64 letters", "--new-cluster-id", "l a b");
         refused(254, "there is no option --force", "--force");
         assertThat(recover("nowhere", "--yes")).isEqualTo(255);

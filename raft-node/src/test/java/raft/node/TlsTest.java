@@ -350,7 +350,7 @@ final class TlsTest {
                                 .issue("x", "x", 1)),
                 "its certificate is not signed by an authority of tls-ca");
         assertNotConnected(
-                port, credentials(authority.issue("old", "old", -1)), "it refuses the own cert");
+                port, credentials(authority.issue("old", "old", -1)), "it refuses our cert");
         assertNotConnected(port, null, "it speaks TLS only");
         cluster.close();
         cluster = TestCluster.start(folder, 1, id -> null);

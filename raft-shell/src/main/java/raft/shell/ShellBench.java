@@ -102,7 +102,7 @@ final class ShellBench extends Verb {
         try (Session session = new Session(folder, line -> {})) {
             int up = typed(session, "up " + where + " --nodes 5", new FirstWord());
             if (up != 0) {
-                throw new UsageException("no cluster of this kind comes up here");
+                throw new UsageException("this kind of cluster does not start on this machine");
             }
             for (String command : COMMANDS) {
                 measure(session, command, table, figures);

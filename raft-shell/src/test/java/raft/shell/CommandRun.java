@@ -197,8 +197,10 @@ final class CommandRun {
 
     /** Returns the run's folder. Waits until it exists. */
     Path runFolder() throws IOException, InterruptedException {
-        await("a run's folder", () -> !found("test.json").isEmpty());
-        return found("test.json").getFirst().getParent();
+        // A second search could fail, because the run renames files meanwhile.
+        List<Path> files = new ArrayList<>();
+        await("run folder", () -> files.addAll(found("test.json")));
+        return files.getFirst().getParent();
     }
 
     /** Returns the run's id, which is in the names and labels of its containers. */

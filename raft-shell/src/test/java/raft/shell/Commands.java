@@ -25,18 +25,7 @@ record Commands(Path root) {
         commandLine.setErr(new PrintWriter(err, true));
         List<String> all = new ArrayList<>(List.of(words));
         all.addAll(List.of("--store", root.toString()));
-        String before = System.getProperty("raft.home");
-        // Planted bugs are edits of the source files in this folder.
-        System.setProperty("raft.home", "..");
-        try {
-            int status = commandLine.execute(all.toArray(String[]::new));
-            return new Ended(status, out.toString(), err.toString());
-        } finally {
-            if (before == null) {
-                System.clearProperty("raft.home");
-            } else {
-                System.setProperty("raft.home", before);
-            }
-        }
+        int status = commandLine.execute(all.toArray(String[]::new));
+        return new Ended(status, out.toString(), err.toString());
     }
 }

@@ -104,7 +104,7 @@ final class RunsInBrowserTest {
         assertThat(names()).hasSize(1).first().asString().startsWith("lock/");
         assertThat(browser.text("#shown")).isEqualTo("1 of 5");
         browser.find("#filter").sendKeys(Keys.chord(Keys.CONTROL, "a"), "nothing like this");
-        assertThat(browser.text("#list tbody")).isEqualTo("No run fits.");
+        assertThat(browser.text("#list tbody")).isEqualTo("No run matches.");
         browser.find("#filter").sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE);
         browser.find("#verdict").sendKeys("Viol");
         assertThat(names()).hasSize(2);
@@ -163,7 +163,7 @@ final class RunsInBrowserTest {
     @Test
     void trendsAreDrawn() {
         assertThat(browser.count("#plots .uplot")).isEqualTo(2);
-        assertThat(browser.text("#trends")).contains("Successes a second");
+        assertThat(browser.text("#trends")).contains("Successes per second");
         assertThat(
                         browser.number(
                                 "(c => new Set(new Uint32Array(c.getContext('2d').getImageData(0,"

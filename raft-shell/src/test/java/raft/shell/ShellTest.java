@@ -118,7 +118,7 @@ final class ShellTest {
                                 "wait 6s"))
                 .isZero();
         assertThat(told).anyMatch(line -> line.startsWith("the nodes disagree about the leader: "));
-        assertThat(told).anyMatch(line -> line.contains("is no longer leader in term 1"));
+        assertThat(told).anyMatch(line -> line.contains("stepped down and is follower in term 1"));
         assertThat(out.toString()).contains("the nodes disagree about the leader");
     }
 

@@ -247,8 +247,8 @@ public final class LiveChecker {
         release();
         if (giveUp == null && tracks.values().stream().anyMatch(t -> t.search.trusted())) {
             giveUp =
-                    "no contradiction was found, but after operations crashed some refused cas had"
-                            + " to be taken on trust; check the recorded history afterwards";
+                    "no contradiction was found, but crashed operations made it impossible to"
+                            + " verify some refused cas; check the recorded history afterwards";
         }
         return verdict();
     }
@@ -388,7 +388,7 @@ public final class LiveChecker {
                         Locale.ROOT,
                         "%s%s by process %d (event %d) saw %s, but %s %s by process %d (event %d)"
                                 + " had finished %s before it began, and %s was not written again."
-                                + " Shown are these two, not the smallest part.",
+                                + " Only these two operations are shown.",
                         key(track),
                         end.f(),
                         end.process(),
@@ -445,7 +445,7 @@ public final class LiveChecker {
                         + end.value()
                         + "; just before it only "
                         + String.join(" or ", track.search.possibleStates(5))
-                        + " was possible. Shown are the latest events, not the smallest part.",
+                        + " was possible. These are the latest events; some may not matter.",
                 latest);
     }
 }

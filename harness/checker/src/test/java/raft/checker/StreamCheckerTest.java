@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import raft.checker.history.EventSink;
 import raft.checker.history.History;
@@ -24,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -135,32 +134,33 @@ class StreamCheckerTest {
     /**
      * The events take 60 MB, and the JVM has a heap of 24 MB. Both histories must still be decided.
      */
-    @ParameterizedTest
-    @EnumSource
-    void decidesAHistoryLargerThanTheHeap(HistoryFormat format)
-            throws IOException, InterruptedException {
-        Path valid = written(format, -1);
-        Path stale = written(format, 0.7);
-        Process child =
-                new ProcessBuilder(
+    @Test
+    void decidesAHistoryLargerThanTheHeap() throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-Xmx24m",
                                 "-XX:+UseSerialGC",
                                 "-cp",
                                 System.getProperty("java.class.path"),
-                                SmallHeap.class.getName(),
-                                valid.toString(),
-                                stale.toString())
-                        .redirectErrorStream(true)
-                        .start();
+                                SmallHeap.class.getName()));
+        for (HistoryFormat format : HistoryFormat.values()) {
+            command.add(written(format, -1).toString());
+            command.add(written(format, 0.7).toString());
+        }
+        Process child = new ProcessBuilder(command).redirectErrorStream(true).start();
         String said = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(child.waitFor()).as(said).isZero();
-        assertThat(said.lines().toList()).hasSize(2);
-        assertThat(said.lines().toList().get(0)).startsWith("Valid[operationCount=100000]");
-        assertThat(said.lines().toList().get(1))
-                .startsWith("Violation")
-                .contains("had finished")
-                .contains("was not written again");
+        List<String> verdicts = said.lines().toList();
+        assertThat(verdicts).hasSize(2 * HistoryFormat.values().length);
+        for (int i = 0; i < verdicts.size(); i += 2) {
+            assertThat(verdicts.get(i)).as(said).startsWith("Valid[operationCount=100000]");
+            assertThat(verdicts.get(i + 1))
+                    .as(said)
+                    .startsWith("Violation")
+                    .contains("had finished", "was not written again");
+        }
     }
 
     /**
@@ -168,7 +168,7 @@ class StreamCheckerTest {
      * that the reader cannot rely on short lines.
      */
     private Path written(HistoryFormat format, double stale) throws IOException {
-        Path file = folder.resolve("stale-at" + stale);
+        Path file = folder.resolve(format + "-stale-at" + stale);
         HistoryFormat.write(
                 file,
                 format,

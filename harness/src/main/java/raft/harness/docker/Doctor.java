@@ -209,7 +209,7 @@ public final class Doctor {
                 false,
                 "the control group of disks: "
                         + (blkio ? "is there" : "is not there")
-                        + "; slow disks do not need it, they are made inside the process",
+                        + "; the fault disk-slow works without it",
                 blkio ? "" : "mount -t cgroup -o blkio blkio /sys/fs/cgroup/blkio");
         Long total = info.getMemTotal();
         long available = availableBytes(total == null ? 0 : total);
@@ -261,7 +261,7 @@ public final class Doctor {
                         : "docker pull debian:bookworm-slim, or ./raft test once as root on Debian"
                                 + " or Ubuntu");
         if (outlook.net() == null) {
-            unknown("can be tried once the images are made");
+            unknown("not checked until the images are built");
             return;
         }
         inAContainer(engine, outlook.net());
@@ -294,8 +294,8 @@ public final class Doctor {
                         + (made
                                 ? "its image is present"
                                 : known
-                                        ? "made from the package etcd-server when asked for"
-                                        : "no package etcd-server is known here"),
+                                        ? "built from the package etcd-server on first use"
+                                        : "apt does not know the package etcd-server"),
                 made || known ? "" : "apt-get update");
     }
 
@@ -358,7 +358,7 @@ public final class Doctor {
                 "ip6tables",
                 false,
                 "ip6tables" + rule + " && ip6tables-save -c | grep -q try",
-                "partitions of IPv6 (only where the pods have it)",
+                "IPv6 partitions (only if containers have IPv6)",
                 "modprobe ip6_tables ip6table_filter");
         trial(
                 shell,
@@ -388,7 +388,7 @@ public final class Doctor {
                 false,
                 "tc qdisc add dev lo root handle 1: htb default 1 && tc class add dev lo parent 1:"
                         + " classid 1:10 htb rate 1mbit; s=$?; tc qdisc del dev lo root; (exit $s)",
-                "limits of bandwidth of each link",
+                "bandwidth limits per link",
                 "modprobe sch_htb; without it packets-rate is skipped");
         trial(
                 shell,
@@ -437,7 +437,7 @@ public final class Doctor {
                 "ipv6",
                 reason.isEmpty() ? State.OK : State.MISSING,
                 false,
-                "pods with addresses of IPv6 beside IPv4: "
+                "containers with both IPv4 and IPv6: "
                         + (reason.isEmpty() ? "work" : "unavailable (" + reason + ")"),
                 reason.isEmpty()
                         ? ""

@@ -43,7 +43,7 @@ public final class GuestCluster extends ContainerCluster {
     private String reason() {
         return "process "
                 + host.pid()
-                + " started this cluster and holds its faults; make them there";
+                + " started this cluster and controls its faults; inject them there";
     }
 
     @Override

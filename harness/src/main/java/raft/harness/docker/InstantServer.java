@@ -106,7 +106,7 @@ public final class InstantServer implements AutoCloseable {
                 key.channel().close();
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("the instant server cannot go on", e);
+            throw new UncheckedIOException("the instant server failed", e);
         }
     }
 

@@ -90,7 +90,7 @@ final class EtcdClients implements SystemClients {
         }
         if (!busyProcesses.add(invocation.process())) {
             throw new IllegalStateException(
-                    "process " + invocation.process() + " has an operation under way");
+                    "process " + invocation.process() + " has an operation in progress");
         }
         Call call;
         try {

@@ -276,7 +276,7 @@ public sealed interface FaultAction {
 
         @Override
         public String toString() {
-            return "wall clock to and fro by "
+            return "wall clock back and forth by "
                     + offsetMillis
                     + " ms every "
                     + periodMillis
@@ -395,7 +395,7 @@ public sealed interface FaultAction {
         public String toString() {
             return "power loss on "
                     + nodes
-                    + (keptPercent == 0 ? "" : ", " + keptPercent + " % of the unsynced kept");
+                    + (keptPercent == 0 ? "" : ", " + keptPercent + " % of the unsynced data kept");
         }
     }
 

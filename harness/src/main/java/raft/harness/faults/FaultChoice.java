@@ -158,9 +158,9 @@ public record FaultChoice(List<Request> requests) {
         String near =
                 names().filter(name -> name.startsWith(first + "-"))
                         .collect(Collectors.joining(", "));
-        return "no fault is called '"
+        return "unknown fault '"
                 + word
-                + "'; there are "
+                + "'; choose from "
                 + (near.isEmpty() || first.isEmpty() ? families + ", all, none" : near);
     }
 

@@ -472,9 +472,9 @@ public enum FaultKind {
                 .orElseThrow(
                         () ->
                                 new IllegalArgumentException(
-                                        "no fault is called '"
+                                        "unknown fault '"
                                                 + label
-                                                + "'; there are "
+                                                + "'; choose from "
                                                 + Stream.of(values())
                                                         .map(FaultKind::label)
                                                         .toList()));

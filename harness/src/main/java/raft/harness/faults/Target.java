@@ -82,9 +82,9 @@ public enum Target {
                 .orElseThrow(
                         () ->
                                 new IllegalArgumentException(
-                                        "no target is called '"
+                                        "unknown target '"
                                                 + label
-                                                + "'; there are "
+                                                + "'; choose from "
                                                 + Stream.of(values()).map(Target::label).toList()));
     }
 }

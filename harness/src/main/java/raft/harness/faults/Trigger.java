@@ -140,9 +140,9 @@ public sealed interface Trigger {
                     "'" + words[1] + "' is not a number in '" + text + "'", e);
         }
         throw new IllegalArgumentException(
-                "no trigger is written '"
+                "unknown trigger '"
                         + text
-                        + "'; there are time, leader-elected, write-acknowledged, log-index N,"
+                        + "'; choose from time, leader-elected, write-acknowledged, log-index N,"
                         + " log-line TEXT, and fault N followed by "
                         + String.join(", ", stages()));
     }

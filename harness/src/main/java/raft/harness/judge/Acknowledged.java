@@ -53,7 +53,7 @@ public final class Acknowledged {
                                         words(before)
                                                 + " and "
                                                 + words(after)
-                                                + " were both told to be committed at index "
+                                                + " were both acknowledged at index "
                                                 + after.logIndex())
                                 .at(millis));
             } else if (before.term() > after.term()) {

@@ -21,7 +21,7 @@ public record Cell(String workload, String faults, String cluster, int nodes) {
      * Returns all combinations, ordered so that a night covers as many different pairs as possible,
      * however early it ends.
      *
-     * <p>A pair is for example a workload with a fault family. The next cell is always the one
+     * <p>An example of a pair is a workload and a fault family. The next cell is always the one
      * whose values and pairs of values occurred least so far. The order depends only on the
      * arguments.
      */

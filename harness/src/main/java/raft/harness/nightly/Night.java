@@ -257,7 +257,7 @@ public final class Night {
                     Files.readAllLines(log, java.nio.charset.StandardCharsets.ISO_8859_1).stream()
                             .filter(line -> !line.endsWith(" --help' shows all options"))
                             .toList();
-            return lines.isEmpty() ? "it said nothing" : lines.getLast();
+            return lines.isEmpty() ? "it printed nothing" : lines.getLast();
         } catch (IOException e) {
             return "it left no log";
         }

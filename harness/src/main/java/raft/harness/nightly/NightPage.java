@@ -375,7 +375,7 @@ public final class NightPage {
             detection.computeIfAbsent("flaky", c -> new ArrayList<>()).add(100 * night.flakeRate());
         }
         return List.of(
-                new Page.Chart("Successes a second, median", times, throughput),
+                new Page.Chart("Successes per second, median", times, throughput),
                 new Page.Chart("Longest time without a success, s, median", times, unavailable),
                 new Page.Chart("Planted bugs caught, and flaky tests, %", times, detection));
     }

@@ -108,7 +108,7 @@ public final class Administration {
         return Findings.of(
                 leads && now.term() > termBefore ? Status.INSTALLED : Status.INDETERMINATE,
                 before == null
-                        ? "nobody was seen to lead before"
+                        ? "no leader was known before"
                         : before.node()
                                 + " led term "
                                 + termBefore
@@ -151,7 +151,7 @@ public final class Administration {
                 node
                         + "'s snapshot ends at index "
                         + snapshotIndex(status(node))
-                        + ", before at "
+                        + ", previously at "
                         + snapshotIndex(before)
                         + "; it had applied "
                         + before.appliedIndex());
@@ -191,7 +191,7 @@ public final class Administration {
         return Findings.of(
                 newer ? Status.INSTALLED : Status.INDETERMINATE,
                 before == null
-                        ? "nobody was seen to lead before"
+                        ? "no leader was known before"
                         : before.node() + " led term " + before.term(),
                 node + " said that it started an election",
                 now == null ? "there is no leader" : now.node() + " leads term " + now.term());
@@ -243,7 +243,7 @@ public final class Administration {
         boolean gone = waitFor(() -> isWithout(voters(), node));
         return Findings.of(
                 gone ? Status.INSTALLED : Status.INDETERMINATE,
-                "the committed voters are " + voters() + ", before were " + before,
+                "the committed voters are " + voters() + ", previously " + before,
                 said.ok() ? node + " was removed" : said.words);
     }
 
@@ -322,7 +322,7 @@ public final class Administration {
         NodeStatus itself = status(node);
         return Findings.of(
                 knows ? Status.INSTALLED : Status.INDETERMINATE,
-                "the committed voters are " + voters() + ", before were " + before,
+                "the committed voters are " + voters() + ", previously " + before,
                 promoted[0].ok() ? node + " was promoted" : promoted[0].words,
                 node
                         + " says that it is "

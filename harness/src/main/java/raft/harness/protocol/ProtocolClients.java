@@ -122,7 +122,7 @@ public final class ProtocolClients implements SystemClients {
         }
         if (!busyProcesses.add(invocation.process())) {
             throw new IllegalStateException(
-                    "process " + invocation.process() + " has an operation under way");
+                    "process " + invocation.process() + " has an operation in progress");
         }
         long deadlineNanos = nowNanos.getAsLong() + invocation.timeoutNanos();
         synchronized (gate) {
@@ -171,7 +171,7 @@ public final class ProtocolClients implements SystemClients {
                 expire();
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("the clients cannot go on", e);
+            throw new UncheckedIOException("the clients failed", e);
         } finally {
             // Complete all operations whatever ended the loop, so that no caller waits forever.
             endAll();

@@ -262,7 +262,7 @@ public final class StatusProbe implements AutoCloseable {
                             + json.path("index").asLong(0)
                             + " of "
                             + json.path("last").asLong(0);
-            case "truncate" -> "cuts its log off from " + json.path("from").asLong(0);
+            case "truncate" -> "truncates its log from " + json.path("from").asLong(0);
             case "config" ->
                     "configuration at "
                             + json.path("index").asLong(0)

@@ -377,7 +377,7 @@ public final class ReportPage {
                     failures.isEmpty()
                             ? "The system under test is wrong"
                             : failures.getFirst().headline();
-            case "unknown" -> "The check ended before it could tell";
+            case "unknown" -> "The check ended without a verdict";
             case "insufficient-evidence" -> "Nothing wrong was found, but too little was tested";
             case "error" -> "The harness or its environment failed; no verdict on the system";
             default -> "This run has no results: it is still running, or was interrupted";

@@ -42,7 +42,9 @@ public final class RunFiles {
         this.folder = folder;
         this.test = document("test.json", "the run's parameters are unknown");
         this.results =
-                document("results.json", "the run has not ended, or the harness was killed in it");
+                document(
+                        "results.json",
+                        "the run has not ended, or the harness was killed during it");
         if (!Files.exists(history())) {
             problems.add("there is no history.jsonl: " + whyNoHistory(folder));
         }

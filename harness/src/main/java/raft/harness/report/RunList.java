@@ -60,7 +60,7 @@ public final class RunList {
      * The newest runs.
      *
      * @param runs newest first
-     * @param allCount number of all runs, including those that are not in the list
+     * @param allCount total number of runs, including those that are not in the list
      */
     public record Newest(List<RunSummary> runs, int allCount) {}
 
@@ -186,7 +186,8 @@ public final class RunList {
     }
 
     private void save(Map<String, Line> runs) {
-        Path fresh = root.resolve(INDEX + "." + ProcessHandle.current().pid());
+        String writer = ProcessHandle.current().pid() + "-" + Thread.currentThread().threadId();
+        Path fresh = root.resolve(INDEX + "." + writer);
         try {
             try (var out = Files.newBufferedWriter(fresh)) {
                 for (Map.Entry<String, Line> run : runs.entrySet()) {

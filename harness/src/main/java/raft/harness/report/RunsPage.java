@@ -164,7 +164,7 @@ public final class RunsPage {
             }
         }
         return List.of(
-                new Page.Chart("Successes a second", times, throughput),
+                new Page.Chart("Successes per second", times, throughput),
                 new Page.Chart("Longest time without a success, s", times, gaps));
     }
 }

@@ -137,9 +137,9 @@ public final class Summary {
                             results.operations(), results.checkSeconds());
             case VIOLATION ->
                     "VIOLATION: the history is not linearizable; the system under test is wrong.";
-            case UNKNOWN -> "UNKNOWN: the check ended before it could tell.";
+            case UNKNOWN -> "UNKNOWN: the check ended without a verdict.";
             case INSUFFICIENT_EVIDENCE ->
-                    "NOT ENOUGH EVIDENCE: nothing wrong was found, but too little was tried.";
+                    "NOT ENOUGH EVIDENCE: nothing wrong was found, but too little was tested.";
             case ERROR -> "ERROR: the lab or its environment failed; no verdict on the system.";
         };
     }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  */
 public final class TextTimeline {
     static final String LEGEND =
-            "  [w 3] from invocation to ok   [w 3! failed   [w 3? unknown, may happen yet";
+            "  [w 3] from invocation to ok   [w 3! failed   [w 3? unknown, may still happen";
 
     private static final int LABEL = 17;
     private static final int LANES_MAX = 40;

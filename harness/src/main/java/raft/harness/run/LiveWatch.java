@@ -72,7 +72,7 @@ final class LiveWatch implements AutoCloseable {
                     progress.accept(
                             "VIOLATION at event "
                                     + next.index()
-                                    + ", found while the run goes on: "
+                                    + ", found during the run: "
                                     + violation.explanation().summary());
                 }
             }

@@ -70,7 +70,7 @@ public final class PlanFile {
                     file
                             + " is not a fault plan of schema 1 to "
                             + SCHEMA
-                            + "; make one by a run and look at its plan.json");
+                            + "; the plan.json of any run shows the format");
         }
         List<PlannedFault> faults = new ArrayList<>();
         for (PlannedFault.Line line : document.faults) {

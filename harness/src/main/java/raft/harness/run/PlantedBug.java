@@ -64,7 +64,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
         } catch (MismatchedInputException e) {
             // The file contains for example an array of bugs, or a number instead of a text.
             throw new IllegalArgumentException(
-                    NEEDS.formatted(path) + ", each a text; one bug is one object in a file", e);
+                    NEEDS.formatted(path) + " as strings in one JSON object", e);
         } catch (JacksonException e) {
             throw new IllegalArgumentException(
                     "the planted bug "
@@ -85,7 +85,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
                     "the planted bug "
                             + path
                             + " needs an id of letters and digits, and a file below the node's"
-                            + " sources, raft/core/Raft.java say");
+                            + " sources, such as raft/core/Raft.java");
         }
         return bug;
     }
@@ -96,11 +96,11 @@ public record PlantedBug(String id, String title, String file, String find, Stri
                 id.matches("[A-Z][0-9]+") ? PlantedBug.class.getResourceAsStream(resource) : null) {
             if (in == null) {
                 throw new IllegalArgumentException(
-                        "no planted bug is called '"
+                        "unknown planted bug '"
                                 + id
-                                + "'; there are "
+                                + "'; choose from "
                                 + ids()
-                                + ", and files of your own that end in "
+                                + ", or name your own file that ends in "
                                 + FILE_ENDING);
             }
             return JsonMapper.shared().readValue(in.readAllBytes(), PlantedBug.class);
@@ -164,9 +164,9 @@ public record PlantedBug(String id, String title, String file, String find, Stri
             throw new IOException(
                     "planted bug "
                             + id
-                            + ": its text must stand exactly once in "
+                            + ": the text of 'find' must occur exactly once in "
                             + file
-                            + "; the node was changed, so the edit must be renewed");
+                            + "; update it to match the node's source");
         }
         return text.substring(0, at) + replace + text.substring(at + find.length());
     }
@@ -174,7 +174,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
     private void compile(Path sources, Path classes) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
-            throw new IOException("planted bugs need a JDK with its compiler, not a bare run-time");
+            throw new IOException("planted bugs need a Java compiler; run the lab on a full JDK");
         }
         StringWriter complaints = new StringWriter();
         try (StandardJavaFileManager files =

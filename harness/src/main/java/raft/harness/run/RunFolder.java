@@ -56,7 +56,8 @@ public final class RunFolder {
         }
     }
 
-    private static void pointLatest(Path root, Path path) throws IOException {
+    /** Synchronized, because all threads of this process use the same temporary name. */
+    private static synchronized void pointLatest(Path root, Path path) throws IOException {
         Path fresh = root.resolve("latest.new-" + ProcessHandle.current().pid());
         Files.deleteIfExists(fresh);
         Files.createSymbolicLink(fresh, root.relativize(path));

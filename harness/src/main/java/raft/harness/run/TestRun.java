@@ -325,7 +325,7 @@ public final class TestRun {
     }
 
     private void historyFailed(IOException cause) {
-        fail(cause.getMessage() + "; make room, or choose another folder with --store");
+        fail(cause.getMessage() + "; free some space, or choose another folder with --store");
     }
 
     private void interpret(Cluster cluster, HistoryWriter history)

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Saves the changes of all nodes in {@value #FILE}, one JSON line each. */
+/** Saves the state transitions of all nodes in {@value #FILE}, one JSON line each. */
 public final class TransitionFile implements Closeable {
     static final String FILE = "raft.jsonl";
 
@@ -22,7 +22,7 @@ public final class TransitionFile implements Closeable {
         this.out = Files.newBufferedWriter(runFolder.resolve(FILE));
     }
 
-    /** Returns the changes of a run, or none if it recorded none. */
+    /** Returns a run's transitions, or an empty list if it recorded none. */
     static List<Transition> read(Path runFolder) throws IOException {
         Path file = runFolder.resolve(FILE);
         List<Transition> changes = new ArrayList<>();

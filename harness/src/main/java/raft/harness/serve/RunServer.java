@@ -93,7 +93,7 @@ public final class RunServer implements AutoCloseable {
             String method = exchange.getRequestMethod();
             if (!method.equals("GET") && !method.equals("HEAD")) {
                 exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-                message(exchange, 405, "Only reading is possible here.");
+                message(exchange, 405, "This server is read-only.");
             } else if (!namesLoopback(exchange.getRequestHeaders().getFirst("Host"))) {
                 message(exchange, 421, "This server answers to localhost only.");
             } else {
@@ -103,7 +103,7 @@ public final class RunServer implements AutoCloseable {
             // The browser closed the connection, or the disk failed. An answer is no longer
             // possible.
         } catch (RuntimeException e) {
-            message(exchange, 500, "This page could not be made: " + e);
+            message(exchange, 500, "This page could not be created: " + e);
         }
     }
 
@@ -193,7 +193,7 @@ public final class RunServer implements AutoCloseable {
      */
     private static void file(HttpExchange exchange, Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
-            message(exchange, 404, "This is no ordinary file.");
+            message(exchange, 404, "This is not a regular file.");
             return;
         }
         String name = file.getFileName().toString();

@@ -37,7 +37,8 @@ public final class MessageLog implements Closeable {
             out.write(line.toString());
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(
-                    "the messages cannot be recorded; make room, or choose another folder", e);
+                    "the messages cannot be recorded; free some space, or choose another folder",
+                    e);
         }
     }
 

@@ -26,16 +26,17 @@ public final class Minimiser {
     private final String rule;
     private final boolean afterRun;
     private final long deadlineNanos;
-    private final Consumer<String> progress;
-    private int tryCount;
+    private final Consumer<Scenario> progress;
 
     /**
      * @param failure the failure to keep: the minimised run must break the same rule. If the rule
      *     broke during the run, it must not move to the liveness phase after the run, because time
      *     travel cannot go there.
      * @param seconds maximum real time to spend
+     * @param progress receives each smaller scenario that still fails
      */
-    public Minimiser(NodeCode code, SimRun.Result failure, int seconds, Consumer<String> progress) {
+    public Minimiser(
+            NodeCode code, SimRun.Result failure, int seconds, Consumer<Scenario> progress) {
         this.code = code;
         this.rule = failure.judgment().rule();
         this.afterRun = failure.afterRun();
@@ -50,7 +51,7 @@ public final class Minimiser {
                 + " nodes, "
                 + scenario.plan().faults().size()
                 + " faults, "
-                + (script == null ? "drawn" : script.size())
+                + (script == null ? "random" : script.size())
                 + " operations, "
                 + scenario.runNanos() / 1_000_000
                 + " ms";
@@ -73,7 +74,7 @@ public final class Minimiser {
             small = shorterFaults(small);
             small = fewerNodes(small);
             small = shorterRun(small);
-            progress.accept(size(small) + " after " + tryCount + " runs");
+
         } while (!size(small).equals(before) && inTime());
         return small;
     }
@@ -83,7 +84,15 @@ public final class Minimiser {
     }
 
     private boolean fails(Scenario scenario) {
-        tryCount++;
+        boolean fails = breaksTheRule(scenario);
+        if (fails) {
+            progress.accept(scenario);
+        }
+        return fails;
+    }
+
+    private boolean breaksTheRule(Scenario scenario) {
+
         try {
             SimRun.Result result = SimRun.run(scenario, code, null);
             return result.failed()

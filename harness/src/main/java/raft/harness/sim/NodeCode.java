@@ -61,7 +61,7 @@ public final class NodeCode {
     private final boolean runsElsewhere;
 
     /** The planted bug and its sources, so that another JVM can build the same variant. */
-    record Plant(String id, Path sourceRoot, BooleanSupplier isLoaded) {}
+    record Plant(PlantedBug bug, Path sourceRoot, BooleanSupplier isLoaded) {}
 
     private NodeCode(Function<SimOptions, SimulatedCluster> starter, @Nullable Plant plant) {
         this(starter, plant, true);
@@ -90,8 +90,7 @@ public final class NodeCode {
     public static NodeCode planted(PlantedBug bug, Path sourceRoot) throws IOException {
         String text = bug.edited(Files.readString(sourceRoot.resolve(bug.file())));
         var loader = new VariantLoader(compile(bug.file(), text));
-        return new NodeCode(
-                starter(loader), new Plant(bug.id(), sourceRoot, loader::hasLoadedTheEdit));
+        return new NodeCode(starter(loader), new Plant(bug, sourceRoot, loader::hasLoadedTheEdit));
     }
 
     /**
@@ -150,7 +149,7 @@ public final class NodeCode {
     private static Map<String, byte[]> compile(String file, String text) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
-            throw new IOException("planted bugs need a JDK with its compiler, not a bare run-time");
+            throw new IOException("planted bugs need a Java compiler; run the lab on a full JDK");
         }
         StringWriter complaints = new StringWriter();
         try (StandardJavaFileManager files =

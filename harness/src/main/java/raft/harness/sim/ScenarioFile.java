@@ -92,8 +92,7 @@ public final class ScenarioFile {
                         file
                                 + " is not a scenario of schema "
                                 + SCHEMA
-                                + "; one of another schema is replayed with the version that wrote"
-                                + " it");
+                                + "; replay it with the version of the lab that wrote it");
             }
             List<Step> script = document.script;
             List<String> members = Scenario.members(document.options);

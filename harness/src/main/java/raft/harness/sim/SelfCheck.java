@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.run.PlantedBug;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +18,7 @@ import java.util.List;
  * Checks that a scenario always gives the same events.
  *
  * <p>It runs the scenario twice in this JVM and once in another one. The other JVM uses different
- * hash codes and no compiler, to reveal hidden dependencies on them.
+ * hash codes and only interprets our classes, to reveal hidden dependencies on either.
  */
 public final class SelfCheck {
     private SelfCheck() {}
@@ -82,6 +84,7 @@ public final class SelfCheck {
         Path folder = Files.createTempDirectory("raft-self-check");
         Path file = folder.resolve("scenario.json");
         Path output = folder.resolve("digests");
+        Path bug = folder.resolve("bug.json");
         try {
             ScenarioFile.write(file, scenario);
             List<String> command = new ArrayList<>();
@@ -90,14 +93,17 @@ public final class SelfCheck {
                     List.of(
                             "-XX:+UnlockExperimentalVMOptions",
                             "-XX:hashCode=2",
-                            "-Xint",
+                            "-XX:TieredStopAtLevel=1",
+                            "-XX:CompileCommand=quiet",
+                            "-XX:CompileCommand=exclude,raft.*::*",
                             "-XX:+UseSerialGC",
                             "-cp",
                             System.getProperty("java.class.path"),
                             SelfCheck.class.getName(),
                             file.toString()));
             if (plant != null) {
-                command.add(plant.id());
+                JsonMapper.shared().writeValue(bug, plant.bug());
+                command.add(bug.toString());
                 command.add(plant.sourceRoot().toString());
             }
             Process process =
@@ -106,7 +112,7 @@ public final class SelfCheck {
                             .redirectError(ProcessBuilder.Redirect.INHERIT)
                             .start();
             if (process.waitFor() != 0) {
-                throw new IOException("the second JVM failed; its words are above");
+                throw new IOException("the second JVM failed; its output is above");
             }
             List<Seen> seen = new ArrayList<>();
             for (String line : Files.readAllLines(output, StandardCharsets.UTF_8)) {
@@ -120,6 +126,7 @@ public final class SelfCheck {
         } finally {
             Files.deleteIfExists(file);
             Files.deleteIfExists(output);
+            Files.deleteIfExists(bug);
             Files.deleteIfExists(folder);
         }
     }

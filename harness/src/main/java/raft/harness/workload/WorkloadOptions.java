@@ -53,7 +53,7 @@ public record WorkloadOptions(
             throw new IllegalArgumentException(
                     "a workload has no option '"
                             + given.keySet().iterator().next()
-                            + "'; there are keys, per-key, reads, hot, burst, sessions");
+                            + "'; choose from keys, per-key, reads, hot, burst, sessions");
         }
         return chosen;
     }

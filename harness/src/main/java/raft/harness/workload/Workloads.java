@@ -70,7 +70,7 @@ public final class Workloads {
                 Workloads::versionedRegister);
         add(
                 "retries",
-                "appends tried again without an answer: none twice",
+                "repeats unanswered appends; none may happen twice",
                 new WorkloadOptions(3, 100, 20, 0, 0, true),
                 Workloads::retries);
         add(
@@ -113,9 +113,9 @@ public final class Workloads {
         Entry entry = NAMED.get(name);
         if (entry == null) {
             throw new IllegalArgumentException(
-                    "no workload is called '"
+                    "unknown workload '"
                             + name
-                            + "'; there are "
+                            + "'; choose from "
                             + String.join(", ", NAMED.keySet()));
         }
         return entry;

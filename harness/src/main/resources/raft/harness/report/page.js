@@ -33,7 +33,7 @@
         el("td", { class: "num", "data-l": "operations" }, r.operations < 0 ? "–" : r.operations.toLocaleString("en")),
         el("td", { class: "num", "data-l": "longest gap" }, r.longestUnavailableMillis < 0 ? "–" : (r.longestUnavailableMillis / 1000).toFixed(1) + " s"),
         el("td", { class: "small muted", style: "max-width:34ch;overflow-wrap:anywhere" }, r.why.length > 150 ? r.why.slice(0, 150) + "…" : r.why))));
-      if (!found.length) body.append(el("tr", {}, el("td", { colspan: 8, class: "muted" }, "No run fits.")));
+      if (!found.length) body.append(el("tr", {}, el("td", { colspan: 8, class: "muted" }, "No run matches.")));
       $("shown").textContent = found.length === D.runs.length ? "" : found.length + " of " + D.runs.length;
       $("more").hidden = found.length <= limit; $("more").textContent = "Show more (" + (found.length - limit) + ")";
     };

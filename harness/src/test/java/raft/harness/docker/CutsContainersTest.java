@@ -8,6 +8,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import raft.harness.docker.StandInCluster.Injected;
 import raft.harness.docker.engine.PodShell;
 import raft.harness.docker.faults.CutRules;
 import raft.harness.faults.FaultAction.Cut;
+import raft.harness.faults.FaultAction.Flap;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Link;
@@ -206,6 +208,24 @@ final class CutsContainersTest {
     }
 
     /** The command that removes the rules does nothing but reports success. */
+    @Test
+    @Timeout(60)
+    void linkThatCannotFlapIsNotProven() throws Exception {
+        Injected flap = cluster.inject(new Flap(List.of(N1_TO_N2), 300));
+        PodShell shell = shell("n2");
+        shell.check("iptables-restore() { refused=yes; false; }", 10_000);
+        try {
+            while (!shell.check("echo $refused", 10_000).contains("yes")) {
+                Thread.sleep(50);
+            }
+        } finally {
+            shell.check("unset -f iptables-restore", 10_000);
+        }
+        FaultOutcome healed = cluster.heal(flap);
+        assertThat(healed.status()).as("%s", healed).isEqualTo(Status.INDETERMINATE);
+        assertThat(cluster.delivered(cluster.allLinks())).isEqualTo(cluster.allLinks());
+    }
+
     @Test
     void healThatDoesNothingIsNotReportedAsHealed() throws Exception {
         Injected cut = cluster.inject(new Cut(List.of(N1_TO_N2)));

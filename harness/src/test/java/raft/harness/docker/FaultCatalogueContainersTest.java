@@ -145,13 +145,21 @@ final class FaultCatalogueContainersTest {
     void driftAlsoChangesMeasuredDurations() throws Exception {
         Injected drift = cluster.inject(new FaultAction.ClockDrift(N1, 150));
         assertProven(drift.outcome());
-        assertThat(drift.outcome().evidence()).anyMatch(words -> words.contains("meant are 150 %"));
+        assertThat(drift.outcome().evidence()).anyMatch(words -> words.contains("expected 150 %"));
         Injected jump = cluster.inject(new FaultAction.ClockJump(N1, 1_000));
         assertThat(jump.outcome().status()).isEqualTo(Status.SKIPPED);
         assertProven(cluster.heal(drift));
     }
 
     // ---- Packets ----
+
+    @Test
+    void smallestPacketLossIsProvenOnAllLinks() throws Exception {
+        Injected loss =
+                cluster.inject(new FaultAction.PacketLoss(List.copyOf(cluster.allLinks()), 1));
+        assertProven(loss.outcome());
+        assertProven(cluster.heal(loss));
+    }
 
     @Test
     void packetLossesOfOneLinkAddUp() throws Exception {
@@ -164,7 +172,7 @@ final class FaultCatalogueContainersTest {
         }
         Injected more = cluster.inject(new FaultAction.PacketLoss(link, 50));
         assertThat(assertProven(more.outcome()).evidence())
-                .anyMatch(words -> words.endsWith("meant are 60.0 %"));
+                .anyMatch(words -> words.endsWith("expected 60.0 %"));
         assertProven(cluster.heal(loss));
         assertProven(cluster.heal(more));
         assertThat(cluster.delivered(cluster.allLinks())).isEqualTo(cluster.allLinks());
@@ -235,7 +243,7 @@ final class FaultCatalogueContainersTest {
         assertThat(handshakeMillis("n1", "n2")).isGreaterThanOrEqualTo(300);
         assertThat(handshakeMillis("n2", "n3")).isGreaterThanOrEqualTo(200);
         assertThat(assertProven(cluster.heal(one)).evidence())
-                .contains("n1->n2 is still treated by another fault");
+                .contains("n1->n2 is still affected by another fault");
         assertThat(handshakeMillis("n1", "n2")).isGreaterThanOrEqualTo(200);
         assertProven(cluster.heal(all));
         assertThat(cluster.cluster().pod("n1").shell().check("pgrep packets || true", 5_000))

@@ -177,7 +177,7 @@ final class LeavingsContainersTest {
                         EngineException.class,
                         () -> DockerCluster.start(options, folder, System.err::println));
         assertThat(failure)
-                .hasMessageMatching("the node n[12] ended while it started; its last words: .*")
+                .hasMessageMatching("the node n[12] ended while it started; its last log line: .*")
                 .hasMessageContaining("the stand-in was told to fail")
                 .hasMessageContaining("node.log");
         assertThat(objectsOf(run)).isEmpty();

@@ -136,7 +136,7 @@ final class FaultPlanTest {
     @Test
     void mistypedKindsAreAnsweredWithThoseOfTheFamily() {
         assertThatThrownBy(() -> FaultChoice.parse("clock-jmp"))
-                .hasMessageContaining("no fault is called 'clock-jmp'")
+                .hasMessageContaining("unknown fault 'clock-jmp'")
                 .hasMessageContaining("clock-jump")
                 .hasMessageNotContaining("partition");
         assertThatThrownBy(() -> FaultChoice.parse("moon")).hasMessageContaining("partition, kill");

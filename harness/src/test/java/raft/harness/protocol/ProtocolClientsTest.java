@@ -314,7 +314,7 @@ class ProtocolClientsTest {
         node.received.take();
         assertThatThrownBy(() -> clients.invoke(write(0, LONG_NANOS)))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("process 0 has an operation under way");
+                .hasMessage("process 0 has an operation in progress");
         clients.close();
         assertThat(text(next())).isEqualTo("INFO 1 closed");
     }

@@ -238,7 +238,7 @@ final class ReportPageTest {
         assertThat(half)
                 .contains("results.json cannot be read")
                 .contains("the last line is cut off")
-                .contains("it is of schema 4");
+                .contains("it has schema 4");
         assertThat(data(half).path("ops").path("t").size()).isEqualTo(3);
         Files.writeString(folder.resolve("history.jsonl"), "what is this");
         assertThat(page()).contains("the history cannot be read");

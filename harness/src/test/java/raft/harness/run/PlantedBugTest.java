@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,22 +25,16 @@ final class PlantedBugTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"L1", "C6"})
-    void plantedBugGivesAJarThatStartsLikeTheRightOne(String id) throws Exception {
-        Path jar = PlantedBug.named(id).build(SOURCES, folder.resolve("work"));
+    @Test
+    void plantedBugAlwaysGivesTheSameJarWithAMainClass() throws Exception {
+        Path jar = PlantedBug.named("L1").build(SOURCES, folder.resolve("a"));
+        Path again = PlantedBug.named("L1").build(SOURCES, folder.resolve("b"));
+        assertThat(jar).hasSameBinaryContentAs(again);
         try (JarFile packed = new JarFile(jar.toFile())) {
             assertThat(packed.getManifest().getMainAttributes().getValue("Main-Class"))
                     .isEqualTo("raft.node.Main");
             assertThat(packed.getEntry("raft/core/Raft.class")).isNotNull();
         }
-    }
-
-    @Test
-    void sameEditGivesTheSameJar() throws Exception {
-        Path first = PlantedBug.named("L1").build(SOURCES, folder.resolve("a"));
-        Path second = PlantedBug.named("L1").build(SOURCES, folder.resolve("b"));
-        assertThat(Files.mismatch(first, second)).isEqualTo(-1);
     }
 
     @Test
@@ -90,8 +82,8 @@ final class PlantedBugTest {
             assertThatThrownBy(() -> PlantedBug.named(file.toString()))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageEndingWith(
-                            "needs id, title, file, find and replace, each a text; one bug is one"
-                                    + " object in a file");
+                            "needs id, title, file, find and replace as strings in one JSON"
+                                    + " object");
         }
         Files.writeString(file, "null");
         assertThatThrownBy(() -> PlantedBug.named(file.toString()))

@@ -461,7 +461,7 @@ final class TestRunTest {
                 };
         assertThat(run().reasons())
                 .anyMatch(reason -> reason.contains("connection reset"))
-                .noneMatch(reason -> reason.contains("make room"));
+                .noneMatch(reason -> reason.contains("free some space"));
     }
 
     @Test
@@ -479,7 +479,7 @@ final class TestRunTest {
                             return cluster;
                         });
         assertThat(results.verdict()).isEqualTo("error");
-        assertThat(results.reasons()).anyMatch(reason -> reason.contains("make room"));
+        assertThat(results.reasons()).anyMatch(reason -> reason.contains("free some space"));
     }
 
     @Test
@@ -1008,7 +1008,7 @@ final class TestRunTest {
         assertThat(results.linearizability()).isEqualTo("valid");
         assertThat(results.reasons().getFirst())
                 .startsWith("acknowledged and then lost: write ")
-                .contains("both told to be committed at index 500");
+                .contains("both acknowledged at index 500");
     }
 
     private static Completion.Operation withPlace(Completion.Operation right, long logIndex) {

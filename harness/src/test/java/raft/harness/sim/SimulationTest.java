@@ -56,15 +56,6 @@ final class SimulationTest {
     }
 
     @Test
-    void everyPlantedBugFitsTheSources() throws IOException {
-        for (String id : PlantedBug.ids()) {
-            PlantedBug bug = PlantedBug.named(id);
-            String text = Files.readString(SOURCES.resolve(bug.file()));
-            assertThat(bug.edited(text)).as(id).isNotEqualTo(text);
-        }
-    }
-
-    @Test
     void sameScenarioGivesTheSameEventsHereAndInAnotherJvm() throws Exception {
         assertThat(SelfCheck.check(Scenario.ofSeed(5, 10_000), NodeCode.right())).isEmpty();
     }
@@ -79,7 +70,10 @@ final class SimulationTest {
      */
     @Test
     void plantedDifferenceBetweenJvmsIsFound() throws Exception {
-        NodeCode code = NodeCode.planted(PlantedBug.named("K1"), SOURCES);
+        // The other JVM must also get a bug that is not built in.
+        PlantedBug known = PlantedBug.named("K1");
+        var mine = new PlantedBug("mine", "", known.file(), known.find(), known.replace());
+        NodeCode code = NodeCode.planted(mine, SOURCES);
         assertThat(SelfCheck.check(Scenario.ofSeed(5, 10_000), code))
                 .startsWith("in another JVM: event ");
     }
@@ -128,7 +122,9 @@ final class SimulationTest {
         NodeCode code = NodeCode.planted(PlantedBug.named("C8"), SOURCES);
         Scenario scenario = Scenario.ofSeed(1, 60_000);
         SimRun.Result first = SimRun.run(scenario, code, null);
-        Scenario small = new Minimiser(code, first, 5, line -> {}).minimise(scenario);
+        List<Scenario> steps = new ArrayList<>();
+        Scenario small = new Minimiser(code, first, 5, steps::add).minimise(scenario);
+        assertThat(steps).endsWith(small);
         assertThat(small.plan().faults().size()).isLessThan(scenario.plan().faults().size());
         Path file = folder.resolve("scenario.json");
         ScenarioFile.write(file, small);

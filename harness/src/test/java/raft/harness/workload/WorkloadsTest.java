@@ -220,7 +220,7 @@ class WorkloadsTest {
     @Test
     void mistakesInOptionsAreNamed() {
         assertThatThrownBy(() -> Workloads.parse("bank"))
-                .hasMessageStartingWith("no workload is called 'bank'; there are register, ");
+                .hasMessageStartingWith("unknown workload 'bank'; choose from register, ");
         assertThatThrownBy(() -> Workloads.parse("set:keys=x"))
                 .hasMessage("the workload's option keys is a number from 1 to 1000, not 'x'");
         assertThatThrownBy(() -> Workloads.parse("retries:sessions=maybe"))

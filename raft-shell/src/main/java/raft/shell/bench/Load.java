@@ -124,7 +124,8 @@ final class Load implements Closeable {
                     Long.parseLong(words[3]),
                     Histogram.decodeFromCompressedByteBuffer(ByteBuffer.wrap(packed), 0));
         } catch (DataFormatException e) {
-            throw new IOException("no answer of a load generator: " + Arrays.toString(words), e);
+            throw new IOException(
+                    "malformed answer from the load generator: " + Arrays.toString(words), e);
         }
     }
 

@@ -174,7 +174,7 @@ public final class NodeBench implements Callable<Integer> {
             if (done) {
                 Processes.deleteFolder(work);
             } else {
-                say("what the members and the load said is in %s", work);
+                say("the logs of the nodes and the load generator are in %s", work);
             }
         }
         PrintWriter out = spec.commandLine().getOut();
@@ -376,9 +376,7 @@ public final class NodeBench implements Callable<Integer> {
             long live = Processes.liveHeapBytes(ours.process(ours.leader()));
             if (live >= 0) {
                 line.put("raftLiveHeapBytes", live);
-                say(
-                        "  of that, %,d MiB are live; the rest the heap has not given back",
-                        live >> 20);
+                say("  of that, %,d MiB are live; the rest is unused heap", live >> 20);
             }
         }
         if (withEtcd) {

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * Reports what changed between two status requests to all nodes.
  *
  * <p>A node counts as silent after two missing answers, because on a busy machine one answer may be
- * late. For one thread.
+ * late. Not thread-safe.
  */
 final class Observer {
     private static final int SILENT_AFTER = 2;
@@ -92,7 +92,7 @@ final class Observer {
                     List.of(node + " hears no leader and asks if it could win an election");
             default ->
                     before.equals("leader")
-                            ? List.of(node + " is no longer leader in term " + term)
+                            ? List.of(node + " stepped down and is follower in term " + term)
                             : List.of(node + " became follower in term " + term);
         };
     }

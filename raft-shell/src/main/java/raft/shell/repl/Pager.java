@@ -21,6 +21,8 @@ public final class Pager implements Consumer<String> {
     /** Exit status of {@code sh} for an unknown program. */
     private static final int NOT_FOUND = 127;
 
+    private static final String LESS = "less -FRX '-Psspace shows more, q returns to the shell'";
+
     private final Terminal terminal;
 
     public Pager(Terminal terminal) {
@@ -50,7 +52,7 @@ public final class Pager implements Consumer<String> {
     /** Returns false if the program does not exist. */
     private static boolean ownProgram(String text) throws IOException, InterruptedException {
         String given = System.getenv("PAGER");
-        String program = given == null || given.isBlank() ? "less -FRX" : given;
+        String program = given == null || given.isBlank() ? LESS : given;
         Process process =
                 new ProcessBuilder("sh", "-c", program)
                         .redirectOutput(ProcessBuilder.Redirect.INHERIT)

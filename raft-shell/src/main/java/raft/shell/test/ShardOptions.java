@@ -86,7 +86,7 @@ final class ShardOptions {
     @Option(
             names = "--shards",
             paramLabel = "N",
-            description = "number of shards for --on (default: machines of the Swarm, otherwise 3)")
+            description = "number of shards for --on (default: one per Swarm machine, otherwise 3)")
     private @Nullable Integer shards;
 
     @Option(
@@ -100,7 +100,7 @@ final class ShardOptions {
 
     @Option(
             names = "--print-results",
-            description = "end with all results as text for --merge, and with status 0")
+            description = "print all results as text for --merge, then exit with status 0")
     private boolean printResults;
 
     @Spec(Spec.Target.MIXEE)
@@ -110,7 +110,7 @@ final class ShardOptions {
     /** Whether the shards start containers, and so need the engine of their machine. */
     boolean withEngine;
 
-    /** The search cannot be split into more shards. */
+    /** Maximum number of shards that the search can be split into. */
     int shardsMax = 1000;
 
     /** Reads "1/3". */
@@ -168,7 +168,7 @@ final class ShardOptions {
                 throw usage(
                         "--on "
                                 + scheduler.name().toLowerCase(Locale.ROOT)
-                                + " needs --dry-run: it prints a file for you to start");
+                                + " needs --dry-run: it prints a job file for you to submit");
             }
             if (scheduler == Scheduler.KUBERNETES && withEngine) {
                 throw usage("pods have no Docker engine: use --cluster sim, or --on swarm");
@@ -243,7 +243,9 @@ final class ShardOptions {
         return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 
-    /** Returns the arguments of {@code ./raft} for a shard: the user's options, and more. */
+    /**
+     * Returns the arguments of {@code ./raft} for a shard: the user's options, then {@code more}.
+     */
     private List<String> arguments(List<String> more) {
         List<String> words = new ArrayList<>(List.of(command().split(" ")));
         for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
@@ -267,7 +269,7 @@ final class ShardOptions {
         return words;
     }
 
-    /** Returns for example "sim run". */
+    /** Returns the command's name, for example "sim run". */
     private String command() {
         return spec.qualifiedName().replaceFirst("^raft ", "");
     }

@@ -42,6 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -378,10 +379,14 @@ public final class SimCommand implements Runnable {
                 print(out, "this run does not fail, so there is nothing to shrink");
                 return ExitStatus.VALID;
             }
-            Minimiser minimiser =
-                    new Minimiser(
-                            code, first, budget, line -> print(spec.commandLine().getErr(), line));
-            Scenario small = minimiser.minimise(scenario);
+            print(
+                    spec.commandLine().getErr(),
+                    "shrinking for up to "
+                            + budget
+                            + " s; "
+                            + file
+                            + " holds the smallest run so far");
+            Scenario small = new Minimiser(code, first, budget, this::save).minimise(scenario);
             ScenarioFile.write(file, small);
             String difference = SelfCheck.check(ScenarioFile.read(file), code);
             SimRun.Result last = SimRun.run(small, code, null);
@@ -401,6 +406,15 @@ public final class SimCommand implements Runnable {
                             : "a second JVM gave other events: " + difference);
             print(out, "Repeat it: ./raft sim replay " + file + chosen.words());
             return ExitStatus.VIOLATION;
+        }
+
+        /** Saves each step, so that Ctrl-C loses nothing. */
+        private void save(Scenario smaller) {
+            try {
+                ScenarioFile.write(file, smaller);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 

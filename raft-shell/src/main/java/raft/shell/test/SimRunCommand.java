@@ -345,13 +345,11 @@ final class SimRunCommand implements Callable<Integer> {
         for (long seed : firstSeeds()) {
             Scenario scenario = scenario(seed);
             SimRun.Result failure = SimRun.run(scenario, code, null);
+            SimCommand.print(
+                    spec.commandLine().getErr(),
+                    "shrinking seed " + seed + " for up to " + SHRINK_SECONDS + " s");
             Scenario small =
-                    new Minimiser(
-                                    code,
-                                    failure,
-                                    SHRINK_SECONDS,
-                                    line -> SimCommand.print(spec.commandLine().getErr(), line))
-                            .minimise(scenario);
+                    new Minimiser(code, failure, SHRINK_SECONDS, _ -> {}).minimise(scenario);
             Path file = folder.scenario(seed);
             ScenarioFile.write(file, small);
             String difference = SelfCheck.check(ScenarioFile.read(file), code);

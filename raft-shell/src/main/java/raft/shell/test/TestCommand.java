@@ -373,7 +373,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             throw new IOException(
                     "the run's folder cannot be written: "
                             + e.getMessage()
-                            + "; make room, or choose another one with --store",
+                            + "; free some space, or choose another one with --store",
                     e);
         }
     }
@@ -570,7 +570,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             if (!tls) {
                 return DockerCluster.start(options, folder, progress);
             }
-            progress.accept("making an authority and certificates for this run");
+            progress.accept("creating TLS certificates for this run");
             try (RunAuthority authority = RunAuthority.make()) {
                 return DockerCluster.start(options.withTls(authority), folder, progress);
             }
@@ -663,15 +663,15 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                                 && image == null
                                 && bug == null
                                 && diskBytes == null),
-                "--compose tests your services as they are, so it cannot go with --system,"
+                "--compose tests your services as they are, so you cannot use it with --system,"
                         + " --image, --bug or --disk-size");
         require(
                 isOurs() || (image == null && bug == null),
-                "--image and --bug test a Raft node, so they cannot go with --system");
+                "--image and --bug test a Raft node, so you cannot use them with --system");
         require(
                 !containers.isGiven() || (!simulated && !programs.isGiven()),
-                "--env, --startup and --log-failure need containers, so they cannot go with --bin"
-                        + " or --cluster sim");
+                "--env, --startup and --log-failure need containers, so you cannot use them with"
+                        + " --bin or --cluster sim");
         requireOperations();
         require(
                 against == null || image != null || (!isOurs() && !compose.isGiven()),
@@ -689,7 +689,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                                 && !tls
                                 && diskBytes == null
                                 && cluster == null),
-                "--bin starts your own program without Docker, so it cannot go with --cluster,"
+                "--bin starts your own program without Docker, so you cannot use it with --cluster,"
                         + " --system, --image, --bug, --tls or --disk-size");
         require(
                 !time.isZero() && time.compareTo(Duration.ofHours(24)) <= 0,
@@ -706,13 +706,13 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                 "--disk-size needs containers; a simulated disk can fill up without it");
         require(
                 !tls || (isOurs() && image == null && !simulated),
-                "--tls needs our own node in containers, so it cannot go with --system, --image or"
-                        + " --cluster sim");
+                "--tls needs our own node in containers, so you cannot use it with --system,"
+                        + " --image or --cluster sim");
         require(!operationTimeout.isZero(), "--timeout must be more than 0");
         require(!checkTime.isZero(), "--check-timeout must be more than 0");
         require(
                 bug == null || image == null,
-                "--bug changes our own node, so it cannot go with --image");
+                "--bug changes our own node, so you cannot use it with --image");
         if (bug != null) {
             try {
                 PlantedBug.named(bug);

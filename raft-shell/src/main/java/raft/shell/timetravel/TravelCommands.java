@@ -105,8 +105,8 @@ public final class TravelCommands {
                 return violation();
             }
             boolean reached = true;
-            if (place.matches("#[0-9]{1,12}")) {
-                long event = Long.parseLong(place.substring(1));
+            if (place.matches("#?[0-9]{1,12}")) {
+                long event = Long.parseLong(place.replace("#", ""));
                 reached = cluster().travel(travel -> travel.goTo(event));
             } else {
                 goToTime(new DurationOption().convert(place).toNanos());

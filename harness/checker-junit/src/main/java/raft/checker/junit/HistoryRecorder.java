@@ -314,7 +314,7 @@ public final class HistoryRecorder {
                             history);
             case Verdict.Unknown unknown ->
                     throw failure(
-                            "Nobody knows whether the operations are linearizable: "
+                            "The checker could not decide whether the operations are linearizable: "
                                     + unknown.reason(),
                             history);
         }

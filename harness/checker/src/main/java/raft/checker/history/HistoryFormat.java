@@ -77,8 +77,8 @@ public enum HistoryFormat {
                 file,
                 1,
                 1,
-                "this is no history: neither JSON Lines with a header, nor EDN, nor Jepsen's log"
-                        + " lines, nor a JSON list of operations");
+                "this is not a history; expected JSON Lines with a header, EDN, Jepsen's log lines,"
+                        + " or a JSON list of operations");
     }
 
     private static boolean isOperations(String head) {

@@ -179,7 +179,7 @@ public final class HistoryIndex implements AutoCloseable {
                 if (++skipped <= WARNINGS_MAX) {
                     warnings.add(
                             !lines.ended
-                                    ? "the last line is cut off; all before it is shown"
+                                    ? "the last line is cut off; all earlier lines are shown"
                                     : "line "
                                             + lineNumber
                                             + " cannot be read and is left out ("

@@ -126,11 +126,11 @@ public final class HistoryReader {
         }
         if (schema != HistoryHeader.SCHEMA && lenient) {
             warnings.accept(
-                    "it is of schema "
+                    "it has schema "
                             + schema
                             + ", this version knows "
                             + HistoryHeader.SCHEMA
-                            + ": what is known of it is shown");
+                            + ": unknown fields are left out");
         } else if (schema != HistoryHeader.SCHEMA) {
             throw in.errorAt(
                     0, "schema " + schema + " is not known; this is " + HistoryHeader.SCHEMA);
@@ -233,7 +233,7 @@ public final class HistoryReader {
     private static void end(Cursor in) throws HistoryFormatException {
         Json.skipSpace(in);
         if (!in.atEnd()) {
-            throw in.error("nothing may follow the object on its line, but here is " + in.here());
+            throw in.error("expected the end of the line, not " + in.here());
         }
         in.requireUtf8();
     }

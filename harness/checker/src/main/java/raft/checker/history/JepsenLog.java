@@ -79,7 +79,7 @@ final class JepsenLog {
             events.accept(event);
         }
         if (eventCount == 0) {
-            throw new HistoryFormatException(file, 1, 1, "no operation is in this log");
+            throw new HistoryFormatException(file, 1, 1, "this log has no operations");
         }
     }
 

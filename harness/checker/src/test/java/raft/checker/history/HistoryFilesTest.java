@@ -116,7 +116,7 @@ class HistoryFilesTest {
         reads(header + "{\"process\":0,\"type\":\"ok\",\"f\":\"read\"}", "has invoked nothing");
         reads(header + "{\"process\":0 \"type\"}\n{}", ":2:14: ',' or '}' was expected");
         reads("{\"schema\":9}\n", "schema 9 is not known");
-        reads("hello\n", ":1:1: this is no history");
+        reads("hello\n", ":1:1: this is not a history");
         reads("", "empty");
         reads("{:process 0, :type :invoke, :f :read, :value [1}", ":1:48:");
         reads("{:process 0, :type :ok, :f :read, :value 1}", "has invoked nothing");

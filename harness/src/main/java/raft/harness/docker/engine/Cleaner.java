@@ -184,7 +184,8 @@ public final class Cleaner {
                                 StandardOpenOption.WRITE);
                 FileLock lock = channel.tryLock()) {
             if (lock == null) {
-                return List.of("left " + cache + " alone: another process makes images in it");
+                return List.of(
+                        "left " + cache + " alone: another process is building images in it");
             }
             List<Path> inside;
             try (Stream<Path> list = Files.list(cache)) {

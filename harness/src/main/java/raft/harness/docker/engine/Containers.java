@@ -197,7 +197,7 @@ public final class Containers implements AutoCloseable {
                 }
             }
         }
-        throw new EngineException("the run's network could not be made: " + lastReason);
+        throw new EngineException("the run's network could not be created: " + lastReason);
     }
 
     /**
@@ -590,7 +590,7 @@ public final class Containers implements AutoCloseable {
             return " (" + e.getMessage() + ")";
         }
         String tail = pod.log().tail(1).strip();
-        return (tail.isEmpty() ? "; it said nothing" : "; its last words: " + tail)
+        return (tail.isEmpty() ? "; its log is empty" : "; its last log line: " + tail)
                 + " (log: "
                 + runFolder.resolve("nodes").resolve(node).resolve("node.log")
                 + ")";

@@ -48,7 +48,7 @@ public record DockerOptions(
 
     public DockerOptions {
         if (!RUN_ID.matcher(runId).matches()) {
-            throw new IllegalArgumentException("not usable as a run's id: " + runId);
+            throw new IllegalArgumentException("invalid run id: " + runId);
         }
         if (nodeCount < 1 || nodeCount > 9) {
             throw new IllegalArgumentException("1 to 9 nodes are possible, not " + nodeCount);

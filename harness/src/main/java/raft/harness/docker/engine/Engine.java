@@ -102,7 +102,7 @@ public final class Engine implements AutoCloseable {
             min = oldest == null || oldest.isBlank() ? max : ApiVersion.parse(oldest);
         } catch (IllegalArgumentException e) {
             throw new EngineException(
-                    "what answers is no Docker engine: its API versions are "
+                    "the server is not a Docker engine: its API versions are "
                             + oldest
                             + " to "
                             + newest,
@@ -114,7 +114,7 @@ public final class Engine implements AutoCloseable {
                             + engineVersion
                             + " is too old (API "
                             + max
-                            + ", needed is "
+                            + ", but the lab needs "
                             + ApiVersion.OLDEST_USABLE
                             + "): install engine 20.10 or later");
         }

@@ -14,11 +14,11 @@ import raft.harness.system.ImageSource;
 
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,10 +68,10 @@ public final class Images {
     private final Path cache;
     private final Consumer<String> progress;
 
-    private Images(Engine engine, Path definitions, Path cache, Consumer<String> progress) {
+    private Images(Engine engine, Consumer<String> progress) throws EngineException {
         this.engine = engine;
-        this.definitions = definitions;
-        this.cache = cache;
+        this.definitions = ProjectFolder.find().resolve("docker");
+        this.cache = ProjectFolder.cache();
         this.progress = progress;
     }
 
@@ -91,16 +91,20 @@ public final class Images {
      */
     public static Ready ensure(Engine engine, ImageSource node, Consumer<String> progress)
             throws EngineException {
-        return locked(
-                engine,
-                progress,
-                images ->
-                        switch (node) {
-                            case ImageSource.NodeJar(Path jar) -> images.withNode(jar);
-                            case ImageSource.Named(String image) -> images.withImage(image);
-                            case ImageSource.Folder folder -> images.withFolder(folder);
-                            case ImageSource.Deployed _ -> new Ready(images.bases().net(), "");
-                        });
+        Images images = new Images(engine, progress);
+        try {
+            return withOtherNet(
+                    switch (node) {
+                        case ImageSource.NodeJar(Path jar) -> images.withNode(jar);
+                        case ImageSource.Named(String image) -> images.withImage(image);
+                        case ImageSource.Folder folder -> images.withFolder(folder);
+                        case ImageSource.Deployed _ -> new Ready(images.bases().net(), "");
+                    });
+        } catch (EngineException e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            throw new EngineException("the images could not be built: " + Engine.rootMessage(e), e);
+        }
     }
 
     /**
@@ -114,12 +118,7 @@ public final class Images {
     public record Outlook(@Nullable String net, boolean present, boolean canBeMade, String words) {}
 
     public static Outlook outlook(Engine engine, Path nodeJar) throws IOException {
-        Images images =
-                new Images(
-                        engine,
-                        ProjectFolder.find().resolve("docker"),
-                        ProjectFolder.cache(),
-                        line -> {});
+        Images images = new Images(engine, line -> {});
         Bases made = images.basesOfNow();
         String net = images.has(made.net()) ? made.net() : null;
         if (net != null && images.has(made.base())) {
@@ -152,33 +151,22 @@ public final class Images {
                         : DEBIAN + " is not present, and building it here needs root and apt");
     }
 
-    private interface Making {
-        Ready make(Images images) throws IOException;
-    }
-
     /**
-     * Lets one process at a time build images on this machine. Otherwise two runs that start
-     * together would build everything twice.
+     * Waits until no other process builds this image, so that two runs do not build it twice. Each
+     * image locks its own byte of the file, so a long build does not hold up runs that need other
+     * images.
      */
-    private static Ready locked(Engine engine, Consumer<String> progress, Making making)
-            throws EngineException {
-        Path cache = ProjectFolder.cache();
-        Path definitions = ProjectFolder.find().resolve("docker");
+    private Closeable lock(String tag) throws IOException {
+        Files.createDirectories(cache);
+        FileChannel channel =
+                FileChannel.open(
+                        cache.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
-            Files.createDirectories(cache);
-            try (FileChannel channel =
-                            FileChannel.open(
-                                    cache.resolve("lock"),
-                                    StandardOpenOption.CREATE,
-                                    StandardOpenOption.WRITE);
-                    FileLock lock = channel.lock()) {
-                assert lock.isValid();
-                return withOtherNet(making.make(new Images(engine, definitions, cache, progress)));
-            }
-        } catch (EngineException e) {
-            throw e;
+            channel.lock(Integer.toUnsignedLong(tag.hashCode()), 1, false);
+            return channel;
         } catch (IOException | RuntimeException e) {
-            throw new EngineException("the images could not be built: " + Engine.rootMessage(e), e);
+            channel.close();
+            throw e;
         }
     }
 
@@ -226,28 +214,36 @@ public final class Images {
                     .append(Hashes.shortHash(Files.readAllBytes(file)));
         }
         String image = source.tag() + ":" + Hashes.shortHash(parts.toString());
-        if (!has(image)) {
-            progress.accept("building the image " + source.tag());
-            Path context = Files.createTempDirectory(cache, "context.");
-            try {
-                if (Files.isExecutable(folder.resolve(PREPARE))) {
-                    prepare(source, context);
-                }
-                for (Path file : files) {
-                    Path copy = context.resolve(folder.relativize(file).toString());
-                    Files.createDirectories(copy.getParent());
-                    Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
-                }
-                build(context, base, image);
-            } finally {
-                RuntimeImage.deleteTree(context);
+        try (var _ = lock(source.tag())) {
+            if (!has(image)) {
+                buildFolder(source, files, base, image);
             }
         }
         return new Ready(bases.net(), image);
     }
 
+    private void buildFolder(
+            ImageSource.Folder source, List<Path> files, Map<String, String> base, String image)
+            throws IOException {
+        progress.accept("building the image " + source.tag());
+        Path context = Files.createTempDirectory(cache, "context.");
+        try {
+            if (Files.isExecutable(source.folder().resolve(PREPARE))) {
+                prepare(source, context);
+            }
+            for (Path file : files) {
+                Path copy = context.resolve(source.folder().relativize(file).toString());
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+            }
+            build(context, base, image);
+        } finally {
+            RuntimeImage.deleteTree(context);
+        }
+    }
+
     private void prepare(ImageSource.Folder source, Path context) throws IOException {
-        Path log = cache.resolve("prepare.log");
+        Path log = cache.resolve(source.tag().replace('/', '-') + ".log");
         Path program = source.folder().resolve(PREPARE);
         String took =
                 run(
@@ -255,7 +251,7 @@ public final class Images {
                         source.environment(),
                         context,
                         log,
-                        why -> program + " failed: " + why + " (all of it: " + log + ")");
+                        why -> program + " failed: " + why + " (full log: " + log + ")");
         progress.accept("made from " + took);
     }
 
@@ -272,15 +268,17 @@ public final class Images {
         byte[] jar = Files.readAllBytes(nodeJar);
         String dockerfile = definition("node.Dockerfile");
         String tag = nodeTag(runtime, jar);
-        if (!has(tag)) {
-            progress.accept("building the image of " + nodeJar.getFileName());
-            Path context = Files.createTempDirectory(cache, "context.");
-            try {
-                Files.write(context.resolve("raft-node.jar"), jar);
-                Files.writeString(context.resolve("Dockerfile"), dockerfile);
-                build(context, Map.of("RUNTIME", runtime), tag);
-            } finally {
-                RuntimeImage.deleteTree(context);
+        try (var _ = lock(tag)) {
+            if (!has(tag)) {
+                progress.accept("building the image of " + nodeJar.getFileName());
+                Path context = Files.createTempDirectory(cache, "context.");
+                try {
+                    Files.write(context.resolve("raft-node.jar"), jar);
+                    Files.writeString(context.resolve("Dockerfile"), dockerfile);
+                    build(context, Map.of("RUNTIME", runtime), tag);
+                } finally {
+                    RuntimeImage.deleteTree(context);
+                }
             }
         }
         return tag;
@@ -301,10 +299,12 @@ public final class Images {
     private String runtime(String base, RuntimeImage java) throws IOException {
         String dockerfile = definition("runtime.Dockerfile");
         String tag = runtimeTag(base, java);
-        if (!has(tag)) {
-            Path context = java.ensure(cache, progress);
-            Files.writeString(context.resolve("Dockerfile"), dockerfile);
-            build(context, Map.of("BASE", base), tag);
+        try (var _ = lock(tag)) {
+            if (!has(tag)) {
+                Path context = java.ensure(cache, progress);
+                Files.writeString(context.resolve("Dockerfile"), dockerfile);
+                build(context, Map.of("BASE", base), tag);
+            }
         }
         return tag;
     }
@@ -315,20 +315,24 @@ public final class Images {
      * machine.
      */
     private Bases bases() throws IOException {
-        String net = definition("net.Dockerfile");
         Bases made = basesOfNow();
-        if (has(made.base()) && has(made.net())) {
-            return made;
+        try (var _ = lock(BASE)) {
+            if (!has(made.base()) || !has(made.net())) {
+                buildBases(made);
+            }
         }
+        return made;
+    }
+
+    private void buildBases(Bases made) throws IOException {
         boolean present = has(DEBIAN);
         if (present || pulled(DEBIAN)) {
             progress.accept("base image: " + DEBIAN + (present ? " is present" : " was pulled"));
-            if (fromDebian(net, made)) {
-                return made;
+            if (fromDebian(definition("net.Dockerfile"), made)) {
+                return;
             }
         }
         bootstrap(made);
-        return made;
     }
 
     private Bases basesOfNow() throws IOException {
@@ -417,6 +421,11 @@ public final class Images {
                 new ProcessBuilder(program.toString(), folder.toString())
                         .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                         .redirectError(log.toFile());
+        Path java = Path.of(System.getProperty("java.home"));
+        if (Files.isExecutable(java.resolve("bin/jlink"))) {
+            // The program may run Maven, and this may be the only full JDK on the machine.
+            builder.environment().put("JAVA_HOME", java.toString());
+        }
         builder.environment().putAll(environment);
         Process process = builder.start();
         try (BufferedReader out = process.inputReader()) {

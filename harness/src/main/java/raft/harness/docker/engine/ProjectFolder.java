@@ -30,7 +30,7 @@ public final class ProjectFolder {
             }
         }
         throw new EngineException(
-                "the folder with docker/engine is not found: start ./raft from the project's"
+                "cannot find the folder with docker/engine: start ./raft from the project's"
                         + " folder");
     }
 

@@ -26,6 +26,7 @@ public final class RunAuthority implements AutoCloseable {
 
     /**
      * The password protects nothing: the key store exists only during the run, in a private folder.
+     * So its format is JKS, which is faster than PKCS12.
      */
     private static final String PASSWORD = "raftlab";
 
@@ -90,7 +91,7 @@ public final class RunAuthority implements AutoCloseable {
     private synchronized Identity issue(String alias, List<String> names) throws IOException {
         keytool(alias, "-signer", AUTHORITY, "-ext", "san=" + String.join(",", names));
         try (InputStream in = Files.newInputStream(store())) {
-            KeyStore store = KeyStore.getInstance("PKCS12");
+            KeyStore store = KeyStore.getInstance("JKS");
             store.load(in, PASSWORD.toCharArray());
             return new Identity(
                     pem("CERTIFICATE", store.getCertificate(alias).getEncoded()),
@@ -102,7 +103,7 @@ public final class RunAuthority implements AutoCloseable {
     }
 
     private Path store() {
-        return folder.resolve("keys.p12");
+        return folder.resolve("keys.jks");
     }
 
     /** Creates a key and its certificate. Without a signer, the certificate is self-signed. */
@@ -113,8 +114,8 @@ public final class RunAuthority implements AutoCloseable {
         command.addAll(List.of("-alias", name, "-dname", "CN=" + name));
         command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1"));
         command.addAll(List.of("-validity", Integer.toString(VALID_DAYS)));
-        command.addAll(List.of("-storetype", "PKCS12", "-keystore", store().toString()));
-        command.addAll(List.of("-storepass", PASSWORD));
+        command.addAll(List.of("-storetype", "JKS", "-keystore", store().toString()));
+        command.addAll(List.of("-storepass", PASSWORD, "-keypass", PASSWORD));
         command.addAll(List.of(more));
         Path said = folder.resolve("keytool.log");
         Process process;
@@ -126,14 +127,15 @@ public final class RunAuthority implements AutoCloseable {
                             .start();
         } catch (IOException e) {
             throw new IOException(
-                    "certificates are made by the JDK's " + tool + ", which cannot be started", e);
+                    "creating certificates needs the JDK's " + tool + ", which cannot be started",
+                    e);
         }
         try {
             boolean ended = process.waitFor(KEYTOOL_SECONDS_MAX, TimeUnit.SECONDS);
             if (!ended || process.exitValue() != 0) {
                 process.destroy();
                 throw new IOException(
-                        "keytool made no certificate for "
+                        "keytool could not create a certificate for "
                                 + name
                                 + ": "
                                 + Files.readString(said, StandardCharsets.UTF_8).strip());
@@ -141,7 +143,7 @@ public final class RunAuthority implements AutoCloseable {
         } catch (InterruptedException e) {
             process.destroy();
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while certificates were made", e);
+            throw new IOException("interrupted while creating certificates", e);
         }
     }
 

@@ -98,7 +98,6 @@ enum RuntimeImage {
                                 "-J-XX:+UseSerialGC",
                                 "--add-modules",
                                 modules,
-                                "--strip-debug",
                                 "--no-man-pages",
                                 "--no-header-files",
                                 "--generate-cds-archive",

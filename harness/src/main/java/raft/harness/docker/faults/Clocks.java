@@ -30,8 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * and strobes. Must be called only in the lane for clocks.
  */
 final class Clocks {
-    static final String NOT_OURS =
-            "only our own node is started with the library for it, other images are used unchanged";
+    static final String NOT_OURS = "this fault needs a library that only our own node loads";
 
     private static final long COMMAND_MILLIS = 10_000;
     private static final long STATUS_MILLIS = 1_000;
@@ -175,7 +174,7 @@ final class Clocks {
                 && longest > shortest * RATE_SHARPNESS
                 && System.nanoTime() < deadline);
         if (first == null || second == null) {
-            return Findings.of(Status.INDETERMINATE, node + " does not tell its clock");
+            return Findings.of(Status.INDETERMINATE, node + " does not report its clock");
         }
         double middle = (shortest + longest) / 2;
         double wall = (second.utcMillis() - first.utcMillis()) / 10.0 / middle;
@@ -186,7 +185,7 @@ final class Clocks {
                 right && hostStayed ? Status.INSTALLED : Status.INDETERMINATE,
                 String.format(
                         Locale.ROOT,
-                        "%s: wall clock at %.1f %%, monotonic clock at %.1f %%, meant are %d %%",
+                        "%s: wall clock at %.1f %%, monotonic clock at %.1f %%, expected %d %%",
                         node,
                         wall,
                         monotonic,
@@ -249,7 +248,7 @@ final class Clocks {
             }
             Sample sample = settled(node);
             if (sample == null) {
-                evidence.add(node + " does not tell its clock now");
+                evidence.add(node + " does not report its clock now");
                 proven &= !meant;
                 continue;
             }
@@ -265,7 +264,7 @@ final class Clocks {
                             + sample.offsetMillis
                             + " ± "
                             + sample.errorMillis
-                            + " ms, meant are "
+                            + " ms, expected "
                             + expected(node)
                             + " ms");
         }

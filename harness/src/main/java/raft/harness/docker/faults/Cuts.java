@@ -28,14 +28,14 @@ import java.util.stream.Collectors;
  *
  * <p>The rules always follow from the set of active faults: every change rewrites the whole chain
  * of every pod. If two cuts share a link, it stays closed until both are healed. Must be called
- * only in the lane for the network.
+ * only from the network lane.
  */
 final class Cuts {
     private static final long COMMAND_MILLIS = 10_000;
 
     /**
-     * Attempts to get a probe over every link. The first packet may be delayed while the kernel
-     * looks up the neighbour's hardware address.
+     * Maximum number of attempts to get a probe across every link. The first packet may be delayed
+     * while the kernel looks up the neighbour's hardware address.
      */
     private static final int PROBE_ROUNDS = 10;
 
@@ -47,6 +47,9 @@ final class Cuts {
     private final SortedMap<String, Pod> pods;
     private final EveryPod everyPod;
     private final Map<Long, Dropping> active = new TreeMap<>();
+
+    /** The first error of each fault whose links could not be flipped. */
+    private final Map<Long, String> failedFlips = new TreeMap<>();
 
     /**
      * The packets that one fault drops.
@@ -119,15 +122,21 @@ final class Cuts {
         }
         Set<Link> blocked = blockedLinks();
         Map<Link, Double> loss = loss();
-        everyPod.failures(pod -> apply(pod, blocked, loss));
+        everyPod.failures(pod -> apply(pod, blocked, loss))
+                .values()
+                .forEach(failure -> failedFlips.putIfAbsent(fault, failure));
     }
 
     FaultOutcome heal(long fault) {
         Dropping dropping = active.remove(fault);
         if (dropping == null) {
-            return Findings.of(Status.SKIPPED, "no cut of this fault is left to heal");
+            return Findings.of(Status.SKIPPED, "this fault has no cut left to heal");
         }
-        return applyAndProve("healed");
+        FaultOutcome healed = applyAndProve("healed");
+        String failure = failedFlips.remove(fault);
+        return failure == null
+                ? healed
+                : Findings.of(Status.INDETERMINATE, "the links did not always flap: " + failure);
     }
 
     /** Removes all cuts and our chains. Returns one sentence for each problem. */
@@ -233,7 +242,7 @@ final class Cuts {
         List<String> evidence = new ArrayList<>();
         boolean asExpected = true;
         for (String tool : families.keySet()) {
-            Map<Link, CutRules.Count> counts = probe(tool, loss.isEmpty() ? 1 : LOSS_PROBES);
+            Map<Link, CutRules.Count> counts = probe(tool, probeCount(loss.values()));
             TreeSet<Link> dropped = new TreeSet<>();
             TreeSet<Link> open = new TreeSet<>();
             TreeSet<Link> lost = new TreeSet<>();
@@ -255,7 +264,7 @@ final class Cuts {
                 asExpected &= isAbout(percent, wanted.getValue(), count);
                 evidence.add(
                         String.format(
-                                "%s probes on %s: %.1f %% lost, meant are %.1f %%",
+                                "%s probes on %s: %.1f %% lost, expected %.1f %%",
                                 family, wanted.getKey(), percent, wanted.getValue()));
             }
             if (!lost.isEmpty()) {
@@ -266,6 +275,18 @@ final class Cuts {
             }
         }
         return new FaultOutcome(asExpected ? Status.INSTALLED : Status.INDETERMINATE, evidence);
+    }
+
+    /**
+     * Returns how many probes each link gets. A loss near 0 or 100 % needs more, until some are
+     * lost and some pass.
+     */
+    private static int probeCount(Collection<Double> lossPercents) {
+        if (lossPercents.isEmpty()) {
+            return 1;
+        }
+        boolean extreme = lossPercents.stream().anyMatch(percent -> percent < 5 || percent > 95);
+        return extreme ? 5 * LOSS_PROBES : LOSS_PROBES;
     }
 
     /** Whether the loss is within four standard deviations of the expected value, and not 0. */

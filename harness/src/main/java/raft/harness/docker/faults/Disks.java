@@ -24,8 +24,7 @@ import java.util.TreeSet;
  * lane.
  */
 public final class Disks {
-    static final String NOT_OURS =
-            "only our own node is started with the library for it, other images are used unchanged";
+    static final String NOT_OURS = "this fault needs a library that only our own node loads";
 
     /** File that fills up a small volume. */
     private static final String FILLER = "/node/.filler";
@@ -120,7 +119,7 @@ public final class Disks {
                     }
                     forgetSlots();
                     if (lost.isEmpty()) {
-                        evidence.add(pod.node() + " had nothing that was not synced");
+                        evidence.add(pod.node() + " had no unsynced data");
                     }
                     return new FaultOutcome(
                             lost.isEmpty() ? Status.INDETERMINATE : Status.INSTALLED, evidence);
@@ -328,7 +327,12 @@ public final class Disks {
             return guarded(this::fillForReal);
         }
         return refuse(
-                fault, full, FULL, REFUSED, "no space left", "writes refused as the disk is full");
+                fault,
+                full,
+                FULL,
+                REFUSED,
+                "no space left",
+                "writes refused because the disk is full");
     }
 
     private FaultOutcome fillForReal() throws IOException {
@@ -358,12 +362,12 @@ public final class Disks {
             return found(Status.SKIPPED, "had no such fault");
         }
         if (!full.isEmpty()) {
-            return found(Status.INSTALLED, "stays so, fault " + full.first() + " holds it");
+            return found(Status.INSTALLED, "stays full, fault " + full.first() + " holds it");
         }
         pod.shell().check("rm -f " + FILLER, COMMAND_MILLIS);
         long free = freeKilobytes();
         return free < 64
-                ? found(Status.INDETERMINATE, "has still only " + free + " kB left")
+                ? found(Status.INDETERMINATE, "still has only " + free + " kB left")
                 : process.startIfEnded("has " + free + " kB of space again");
     }
 
@@ -460,11 +464,11 @@ public final class Disks {
                     if (!faults.isEmpty()) {
                         return found(
                                 Status.INSTALLED,
-                                "stays so, fault " + faults.first() + " holds it");
+                                "stays full, fault " + faults.first() + " holds it");
                     }
                     set(flag, 0);
                     if (words()[flag] != 0) {
-                        return found(Status.INDETERMINATE, "still has a disk that refuses");
+                        return found(Status.INDETERMINATE, "still has a failing disk");
                     }
                     // A correct node may have stopped because its disk failed.
                     return process.startIfEnded(what);

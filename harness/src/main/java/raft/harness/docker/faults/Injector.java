@@ -324,9 +324,7 @@ public final class Injector implements AutoCloseable {
     }
 
     private String notAdministrable() {
-        return "the system "
-                + system.name()
-                + " does not offer requests for this that the harness could send";
+        return "the system " + system.name() + " has no request that causes this fault";
     }
 
     private static Family familyOf(FaultAction action) {

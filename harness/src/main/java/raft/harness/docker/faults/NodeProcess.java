@@ -216,7 +216,7 @@ final class NodeProcess {
             return killNow(fault);
         }
         if (isPaused(before)) {
-            return found(Status.SKIPPED, "is frozen and cannot end gently");
+            return found(Status.SKIPPED, "is frozen and cannot shut down");
         }
         killedBy.add(fault);
         engine.commands().stopContainerCmd(pod.nodeContainer()).withTimeout(STOP_SECONDS).exec();
@@ -355,7 +355,7 @@ final class NodeProcess {
             return found(Status.INSTALLED, "stays frozen, fault " + pausedBy.first() + " holds it");
         }
         if (!isPaused(state)) {
-            return found(Status.INDETERMINATE, "was thawed by somebody else before its time");
+            return found(Status.INDETERMINATE, "was resumed early by another program");
         }
         engine.commands().unpauseContainerCmd(pod.nodeContainer()).exec();
         if (isPaused(state())) {

@@ -317,8 +317,8 @@ final class PacketQueues {
     private static String words(Seen seen, Packets packets) {
         return String.format(
                 Locale.ROOT,
-                "%d sent, %d arrived; of %d packets of all sorts %d were held (for %.1f ms on"
-                        + " average, at least %.1f), %d doubled, %d corrupted; meant is: %s",
+                "%d sent, %d arrived; of %d packets in total %d were held (for %.1f ms on"
+                        + " average, at least %.1f), %d doubled, %d corrupted; expected: %s",
                 seen.sent,
                 seen.arrived,
                 seen.seen(),
@@ -345,7 +345,7 @@ final class PacketQueues {
             for (Link link : links) {
                 Seen there = seen.get(link);
                 if (there == null) {
-                    evidence.add(link + " is still treated by another fault");
+                    evidence.add(link + " is still affected by another fault");
                     continue;
                 }
                 gone &= there.seen() == 0 && there.arrived > 0 && there.arrived <= there.sent;

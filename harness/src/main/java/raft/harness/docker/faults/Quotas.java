@@ -71,7 +71,7 @@ final class Quotas {
                                 Status.SKIPPED,
                                 "uses so much that its limit of "
                                         + (memoryBytes >> 20)
-                                        + " MB is the narrower one");
+                                        + " MB is already lower");
                     }
                     memoryLimits.put(fault, limit);
                     return applyMemory();
@@ -156,7 +156,8 @@ final class Quotas {
     private HostConfig host() {
         HostConfig host = inspect().getHostConfig();
         if (host == null) {
-            throw new IllegalStateException("the engine tells no limits of " + pod.nodeContainer());
+            throw new IllegalStateException(
+                    "the engine reports no limits for " + pod.nodeContainer());
         }
         return host;
     }
@@ -170,14 +171,14 @@ final class Quotas {
                 .orElseThrow(
                         () ->
                                 new IOException(
-                                        "how much memory it uses cannot be seen from here (the"
+                                        "its memory use is unknown (the"
                                                 + " engine's control groups are not readable)"));
     }
 
     private String throttled() {
         for (String line : groups.text(pid(), Fact.CPU_STATISTICS).lines().toList()) {
             if (line.startsWith("nr_throttled ")) {
-                return " was held back " + line.substring(13) + " times since it started";
+                return " was throttled " + line.substring(13) + " times since it started";
             }
         }
         return "";

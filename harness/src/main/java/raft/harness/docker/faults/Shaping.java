@@ -232,7 +232,7 @@ final class Shaping {
         evidence.add(
                 String.format(
                         Locale.ROOT,
-                        "%s->%s passed %d of %d bytes in %.2f s: %.0f kbit/s, meant are %d",
+                        "%s->%s passed %d of %d bytes in %.2f s: %.0f kbit/s, expected %d",
                         sender.node(),
                         receiver.node(),
                         passed,

@@ -495,7 +495,7 @@ public final class ClientPrograms implements SystemClients {
                             + program.name()
                             + " "
                             + problem
-                            + " (all of it: "
+                            + " (full log: "
                             + NodeProcess.clientLog(folder, node)
                             + ")";
                 }

@@ -117,7 +117,7 @@ final class NodeProcess {
                                 ? "was ended by signal " + (process.exitValue() - 128)
                                 : "ended by itself with exit status " + process.exitValue();
         String words = lastWords();
-        return words.isEmpty() ? how + ", without a word on stderr" : how + ": " + words;
+        return words.isEmpty() ? how + ", with no output on stderr" : how + ": " + words;
     }
 
     /**

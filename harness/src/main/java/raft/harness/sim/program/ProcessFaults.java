@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Injects and heals faults in a cluster of programs. A process needs time to start or end, so this
- * class checks every 10 ms whether it is done. Faults of links are passed to {@link LinkFaults}.
+ * class checks every 10 ms whether it is done. Link faults are passed to {@link LinkFaults}.
  */
 final class ProcessFaults {
     private static final long LOOK_EVERY_NANOS = 10_000_000;
@@ -32,8 +32,8 @@ final class ProcessFaults {
     }
 
     /**
-     * Returns the kinds of faults that these programs cannot have, and why. Kills are left out if
-     * the program would lose its state, unless {@code killsAll} allows them.
+     * Returns the kinds of faults that cannot be injected into these programs, and why. Kills are
+     * left out if the program would lose its state, unless {@code killsAll} allows them.
      *
      * @param killsAll whether to kill programs even if they keep their state only in memory
      */
@@ -43,7 +43,7 @@ final class ProcessFaults {
                 action ->
                         forgets && ends(action)
                                 ? "the program did not accept the disk folder, so it would forget"
-                                        + " everything; '--faults kill' kills it all the same"
+                                        + " everything; '--faults kill' kills it anyway"
                                 : reason(action));
     }
 
@@ -64,12 +64,14 @@ final class ProcessFaults {
             case FaultAction.Stop _ -> "";
             case FaultAction.Pause _ -> "";
             case FaultAction.RollingRestart _ -> "";
-            case FaultAction.Clock _ -> "the clocks of programs started with --bin stay right";
-            case FaultAction.Disk _ -> "the disks of programs started with --bin stay whole";
+            case FaultAction.Clock _ ->
+                    "the lab cannot change the clocks of programs started with --bin";
+            case FaultAction.Disk _ ->
+                    "the lab cannot damage the disks of programs started with --bin";
             case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
                     "programs started with --bin share this machine";
             case FaultAction.Membership _, FaultAction.RaftCommand _ ->
-                    "Maelstrom's protocol has no requests for operators";
+                    "Maelstrom's protocol has no admin requests";
         };
     }
 
@@ -111,7 +113,7 @@ final class ProcessFaults {
                             change.inject ? freeze(named(names)) : thaw(named(names));
                     case FaultAction.RollingRestart(List<String> names) ->
                             !change.inject || roll(change, named(names), first);
-                    default -> true; // A fault of links that names no link.
+                    default -> true; // A link fault that names no link.
                 };
         if (over) {
             done(change, Status.INSTALLED, evidence(action));
@@ -137,7 +139,7 @@ final class ProcessFaults {
                                         ? node + " has no process"
                                         : node.pauseCount > 0
                                                 ? node + "'s process is frozen"
-                                                : node + "'s process runs")
+                                                : node + "'s process is running")
                 .toList();
     }
 
@@ -151,7 +153,7 @@ final class ProcessFaults {
         return names.stream().map(cluster::named).toList();
     }
 
-    /** Kills processes. Returns false while one is still running until its next write to disk. */
+    /** Kills processes. Returns false while a kill is still waiting for the next write to disk. */
     private boolean kill(List<ProgramNode> nodes, boolean first, long sinceNanos) {
         boolean late = cluster.nowNanos() - sinceNanos > SAVE_NANOS;
         for (ProgramNode node : nodes) {

@@ -637,10 +637,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         }
         if (!world.runTo(number)) {
             throw new IllegalStateException(
-                    "going the same way again led to event "
-                            + world.eventCount()
-                            + " instead of "
-                            + number);
+                    "the replay reached event " + world.eventCount() + " instead of " + number);
         }
         drain(world, Long.MIN_VALUE);
     }
@@ -695,8 +692,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
             drain(world, nanos);
         }
         if (!there || world.eventCount() != afterEvent || !carryOut(world, decision.act())) {
-            throw new IllegalStateException(
-                    "going the same way again led elsewhere before " + decision);
+            throw new IllegalStateException("the replay diverged before " + decision);
         }
     }
 
@@ -832,7 +828,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
                     case "term" -> "term " + to;
                     case "commit" -> "committed up to " + to;
                     case "log" -> "log up to " + to;
-                    case "truncate" -> "cuts its log off after " + to;
+                    case "truncate" -> "truncates its log after " + to;
                     case "config" -> "configuration: " + to;
                     case "snapshot" -> "has a snapshot up to " + to;
                     default -> from + " -> " + to;

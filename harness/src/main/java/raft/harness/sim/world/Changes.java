@@ -48,7 +48,7 @@ final class Changes {
 
     void died() {
         if (world.isLogged()) {
-            add("role", "down", "has no process any more");
+            add("role", "down", "is no longer running");
         }
     }
 
@@ -89,7 +89,7 @@ final class Changes {
                     }
                 }
                 case LogWrite.Truncate(long from) ->
-                        add("truncate", from + "", "cuts its log off from " + from);
+                        add("truncate", from + "", "truncates its log from " + from);
                 default -> {}
             }
         }

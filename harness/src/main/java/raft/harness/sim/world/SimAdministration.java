@@ -349,7 +349,7 @@ final class SimAdministration {
         if (leader == target && leader.life != null && leader.life.raft.term() > start.term) {
             return outcome(
                     Status.INSTALLED,
-                    to + " leads term " + leader.life.raft.term() + ", before was " + start.term);
+                    to + " leads term " + leader.life.raft.term() + ", previously " + start.term);
         }
         if (leader != null && leader != target && isTimeToAsk(change)) {
             leader.operate(new Request.Admin.TransferLeadership(to));
@@ -389,7 +389,7 @@ final class SimAdministration {
         if (newestTerm() > start.term) {
             return outcome(
                     Status.INSTALLED,
-                    "the newest term is " + newestTerm() + ", before was " + start.term);
+                    "the newest term is " + newestTerm() + ", previously " + start.term);
         }
         if (isTimeToAsk(change)) {
             world.nodeNamed(name).operate(new Request.Admin.StartElection());

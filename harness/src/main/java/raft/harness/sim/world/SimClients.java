@@ -363,7 +363,8 @@ final class SimClients {
         op.ended = true;
         if (ending == Ending.UNINTELLIGIBLE) {
             world.watch.broken(
-                    "answers", node + " answers " + op.request + " with something else's result");
+                    "answers",
+                    node + " answers " + op.request + " with the result of another operation");
         }
         world.complete(
                 Completion.Operation.of(

@@ -726,9 +726,7 @@ public final class SimCluster implements Steppable {
             census.reached(Sometimes.ALL_DOWN);
         }
         return node.id
-                + (losesPower
-                        ? " lost its power and its unsynced data"
-                        : " has no process any more");
+                + (losesPower ? " lost its power and its unsynced data" : " is no longer running");
     }
 
     /**

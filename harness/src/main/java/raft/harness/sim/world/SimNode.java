@@ -298,9 +298,8 @@ final class SimNode {
         int most = world.options.process().driftPpmMax();
         long draw = Keyed.key(world.options.seed(), Purpose.DRIFT, number, 0, 0);
         // Clocks often run as fast or as slow as the settings allow, because mistakes about clock
-        // drift
-        // show only then. A lease is in the greatest danger if its leader's clock is slow and all
-        // others are fast.
+        // drift show only then. A lease is in the greatest danger if its leader's clock is slow and
+        // all others are fast.
         this.driftPpm =
                 world.leasesAreOn() && number < world.options.nodeCount()
                         ? number == world.slowestNumber() ? -most : most
@@ -1245,8 +1244,7 @@ final class SimNode {
             }
             case Input.Core(Event.SnapshotSpoilt(long index, long _)) -> {
                 // The simulated network damages nothing. But if a piece did not fit on the disk,
-                // the
-                // next ones are useless.
+                // the next ones are useless.
                 current.lacksPieces |= disk.fullCount > 0;
                 if (!current.lacksPieces) {
                     world.watch.broken(

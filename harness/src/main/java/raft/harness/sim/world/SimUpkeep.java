@@ -14,8 +14,8 @@ import java.util.List;
 
 /**
  * Simulated operators. At random moments they change the membership, transfer the leadership, start
- * elections, take snapshots, replace disks and write large entries. They ask a node that believes
- * that it is the leader, and do not wait for an answer.
+ * elections, take snapshots, replace disks and write large entries. They usually ask a node that
+ * believes that it is the leader, and do not wait for an answer.
  */
 final class SimUpkeep {
     /** Operators keep at least this many voters, so that the cluster tolerates one failure. */
@@ -29,7 +29,7 @@ final class SimUpkeep {
     private static final int BULK_BYTES_MAX = 9 << 10;
 
     enum Act {
-        /** Any request of an operator. */
+        /** Any operator request. */
         ANY,
         /** A large entry. */
         BULK,
@@ -126,7 +126,8 @@ final class SimUpkeep {
             case 1 -> anyone.operate(new Request.Admin.StartElection());
             case 2 -> leader.operate(new Request.Admin.TransferLeadership(null));
             case 3 -> {
-                // The slowest clock is the last to stand by itself, and a danger to leases.
+                // The node with the slowest clock endangers leases, but rarely starts an election
+                // on its own.
                 SimNode to =
                         world.leasesAreOn() ? world.nodeList().get(world.slowestNumber()) : anyone;
                 leader.operate(new Request.Admin.TransferLeadership(to.id.name()));
@@ -159,7 +160,7 @@ final class SimUpkeep {
         leader.operate(request, command);
     }
 
-    /** Adds, promotes or removes {@code about}, as its standing suggests. */
+    /** Adds, promotes or removes {@code about}, depending on its current membership. */
     private void change(SimNode leader, NodeId about, long draw) {
         SimNode.Life life = leader.life;
         if (life == null) {

@@ -263,8 +263,7 @@ final class Watch {
                 }
                 staysAcknowledged(node, log, from - 1);
                 // A node in an earlier term than that of the commit may still follow an old leader.
-                // The
-                // entry was committed without this node's copy.
+                // The entry was committed without this node's copy.
                 if (from <= committed.size()
                         && log.term >= committedInTerm.get((int) from - 1)
                         && log.termAt(from) == committed.get((int) from - 1).term()) {
@@ -764,8 +763,7 @@ final class Watch {
     /** Returns whether a majority of the leader's voters has the entry on disk. */
     private boolean isDurableOnMajority(SimNode leader, Entry entry) {
         // A step can commit an entry and then append a membership change. The old voters still
-        // count
-        // for that commit.
+        // count for that commit.
         return isDurableOnMajority(leader.shadow.voters(), entry)
                 || isDurableOnMajority(leader.shadow.votersBefore, entry);
     }

@@ -23,7 +23,8 @@ import java.util.List;
 @Timeout(600)
 class EtcdRaftTest {
     private static final Path SOURCE = Path.of("../examples/etcd-raft/main.go");
-    private static final Path GO_PATH = Path.of("/usr/share/gocode");
+    private static final Path GO_PATH =
+            Path.of(System.getenv().getOrDefault("RAFT_GOPATH", "/usr/share/gocode"));
     private static final long RUN_MILLIS = 3_000;
 
     @TempDir Path folder;

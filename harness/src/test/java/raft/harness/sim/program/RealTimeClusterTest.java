@@ -167,7 +167,7 @@ class RealTimeClusterTest {
         assertThat(ask(cluster, "n2", "read", Value.NIL).type()).isEqualTo(Type.OK);
         cluster.heal(kill);
         assertThat(((Completion.FaultChange) next(cluster)).outcome().evidence())
-                .containsExactly("n1's process runs");
+                .containsExactly("n1's process is running");
 
         // This program keeps everything in memory.
         assertThat(ask(cluster, "n1", "read", Value.NIL).value()).isEqualTo(Value.NIL);
