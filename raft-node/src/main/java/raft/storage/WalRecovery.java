@@ -30,8 +30,6 @@ import java.util.List;
  * between the two still has the zeros of the preallocation. Flipped bits do not look like that.
  */
 final class WalRecovery {
-    private static final ByteBuffer ZEROS = ByteBuffer.allocate(4096).asReadOnlyBuffer();
-
     private static final int SECTOR_BYTES = 512;
 
     /** Contiguous entries, starting after {@code heldFrom}. */
@@ -484,13 +482,11 @@ final class WalRecovery {
 
     private static int firstNonZero(ByteBuffer bytes, int from) {
         int at = from;
-        while (at < bytes.limit()) {
-            int length = Math.min(ZEROS.capacity(), bytes.limit() - at);
-            int found = bytes.slice(at, length).mismatch(ZEROS.slice(0, length));
-            if (found >= 0) {
-                return at + found;
-            }
-            at += length;
+        while (at + 8 <= bytes.limit() && bytes.getLong(at) == 0) {
+            at += 8;
+        }
+        while (at < bytes.limit() && bytes.get(at) == 0) {
+            at++;
         }
         return at;
     }

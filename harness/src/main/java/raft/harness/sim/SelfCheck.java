@@ -18,7 +18,7 @@ import java.util.List;
  * Checks that a scenario always gives the same events.
  *
  * <p>It runs the scenario twice in this JVM and once in another one. The other JVM uses different
- * hash codes and only interprets our classes, to reveal hidden dependencies on either.
+ * hash codes and no compiler, to reveal hidden dependencies on them.
  */
 public final class SelfCheck {
     private SelfCheck() {}
@@ -93,9 +93,7 @@ public final class SelfCheck {
                     List.of(
                             "-XX:+UnlockExperimentalVMOptions",
                             "-XX:hashCode=2",
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:CompileCommand=quiet",
-                            "-XX:CompileCommand=exclude,raft.*::*",
+                            "-Xint",
                             "-XX:+UseSerialGC",
                             "-cp",
                             System.getProperty("java.class.path"),

@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
  * available), which nodes answer, and what their clocks say. {@link FaultCatalogueContainersTest}
  * and {@link RaftRequestsContainersTest} test each action of the other families.
  */
+@Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class EveryKindContainersTest {
     private static final List<String> ORDER = List.of("n4", "n1", "n3", "n5", "n2");
@@ -58,30 +59,19 @@ final class EveryKindContainersTest {
         cluster.close();
     }
 
-    /**
-     * The other kinds only choose other nodes or links, or {@link FaultCatalogueContainersTest}
-     * tests their action.
-     */
-    @Tag("containers")
     @ParameterizedTest
     @EnumSource(
-            names = {
-                "PARTITION_MAJORITIES_RING",
-                "PARTITION_LEADER_MINORITY",
-                "PARTITION_ONE_WAY",
-                "KILL_MAJORITY",
-                "RESTART_ALL",
-                "PAUSE_MAJORITY",
-                "CLOCK_JUMP"
-            })
-    void faultOfSeveralNodesIsProvenAndHealed(FaultKind kind) throws Exception {
+            mode = Mode.MATCH_ANY,
+            names = {"PARTITION_.*", "KILL_.*", "STOP_.*"})
+    void partitionOrCrashIsProvenAndHealed(FaultKind kind) throws Exception {
         injectLookAndHeal(kind);
     }
 
-    @Tag("nightly")
     @ParameterizedTest
-    @EnumSource(mode = Mode.MATCH_ANY, names = "(PARTITION|KILL|STOP|RESTART|PAUSE|CLOCK)_.*")
-    void everyKindIsProvenAndHealed(FaultKind kind) throws Exception {
+    @EnumSource(
+            mode = Mode.MATCH_ANY,
+            names = {"RESTART_.*", "PAUSE_.*", "CLOCK_.*"})
+    void restartPauseOrClockIsProvenAndHealed(FaultKind kind) throws Exception {
         injectLookAndHeal(kind);
     }
 

@@ -2,6 +2,7 @@ package raft.harness.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.docker.engine.ProjectFolder;
@@ -37,7 +38,7 @@ final class FaultsDocumentTest {
                         .as(row.group(1))
                         .isEqualTo(family);
                 Class<?> test = Class.forName("raft.harness.docker." + row.group(3));
-                assertThat(test.getName()).endsWith("ContainersTest");
+                assertThat(test.getAnnotation(Tag.class).value()).isEqualTo("containers");
                 assertThat(test.getDeclaredMethods())
                         .as(row.group(3))
                         .extracting(java.lang.reflect.Method::getName)

@@ -379,6 +379,7 @@ public final class SimCommand implements Runnable {
                 print(out, "this run does not fail, so there is nothing to shrink");
                 return ExitStatus.VALID;
             }
+            ScenarioFile.write(file, scenario);
             print(
                     spec.commandLine().getErr(),
                     "shrinking for up to "
@@ -387,7 +388,7 @@ public final class SimCommand implements Runnable {
                             + file
                             + " holds the smallest run so far");
             Scenario small = new Minimiser(code, first, budget, this::save).minimise(scenario);
-            ScenarioFile.write(file, small);
+
             String difference = SelfCheck.check(ScenarioFile.read(file), code);
             SimRun.Result last = SimRun.run(small, code, null);
             print(

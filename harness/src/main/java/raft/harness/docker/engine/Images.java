@@ -421,10 +421,9 @@ public final class Images {
                 new ProcessBuilder(program.toString(), folder.toString())
                         .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                         .redirectError(log.toFile());
-        Path java = Path.of(System.getProperty("java.home"));
-        if (Files.isExecutable(java.resolve("bin/jlink"))) {
+        if (RuntimeImage.runsOnFullJdk()) {
             // The program may run Maven, and this may be the only full JDK on the machine.
-            builder.environment().put("JAVA_HOME", java.toString());
+            builder.environment().put("JAVA_HOME", RuntimeImage.JAVA_HOME.toString());
         }
         builder.environment().putAll(environment);
         Process process = builder.start();

@@ -28,13 +28,18 @@ enum RuntimeImage {
     ANY_SYSTEM("java.se,jdk.httpserver,jdk.management,jdk.net,jdk.unsupported");
 
     private static final long LINK_SECONDS = 300;
-    private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
+    static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
     private static final Path JLINK = JAVA_HOME.resolve("bin/jlink");
 
     private final String modules;
 
     RuntimeImage(String modules) {
         this.modules = modules;
+    }
+
+    /** Returns false in a release, which has only a small runtime. */
+    static boolean runsOnFullJdk() {
+        return Files.isExecutable(JLINK);
     }
 
     /** Returns a hash of everything that affects the result. */
@@ -46,7 +51,7 @@ enum RuntimeImage {
                         + " "
                         + System.getProperty("os.arch", "")
                         + " "
-                        + (Files.isExecutable(JLINK) ? modules : JAVA_HOME));
+                        + (runsOnFullJdk() ? modules : JAVA_HOME));
     }
 
     /**
@@ -64,7 +69,7 @@ enum RuntimeImage {
             Files.createDirectories(cache);
             Path work = Files.createTempDirectory(cache, "link.");
             try {
-                if (Files.isExecutable(JLINK)) {
+                if (runsOnFullJdk()) {
                     link(work);
                 } else {
                     Files.createSymbolicLink(work.resolve("jre"), JAVA_HOME);
