@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -153,7 +154,8 @@ final class FaultCatalogueContainersTest {
 
     // ---- Packets ----
 
-    @Test
+    /** With too few probes, one proof would still succeed about half of the time. */
+    @RepeatedTest(5)
     void smallestPacketLossIsProvenOnAllLinks() throws Exception {
         Injected loss =
                 cluster.inject(new FaultAction.PacketLoss(List.copyOf(cluster.allLinks()), 1));
