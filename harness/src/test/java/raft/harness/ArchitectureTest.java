@@ -46,7 +46,7 @@ final class ArchitectureTest {
                 "judge | checker.history checker cluster faults",
             })
     void packageUsesOnlyWhatTheArchitectureAllows(String owner, String allowed) {
-        List<String> seen = new ArrayList<>(List.of("raft.harness." + owner));
+        List<String> seen = new ArrayList<>(List.of("raft.harness." + owner, "raft.harness.files"));
         if (allowed != null) {
             for (String word : allowed.strip().split(" ")) {
                 boolean isOfOtherModule = word.matches("base|client|checker.*");

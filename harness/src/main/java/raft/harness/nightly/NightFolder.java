@@ -2,6 +2,7 @@ package raft.harness.nightly;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.FileTools;
 import raft.harness.shards.Shard;
 
 import tools.jackson.core.JacksonException;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
@@ -207,12 +207,6 @@ public final class NightFolder {
     }
 
     void write(String name, String content) throws IOException {
-        Path fresh = path.resolve(name + ".new");
-        Files.writeString(fresh, content, StandardCharsets.UTF_8);
-        Files.move(
-                fresh,
-                path.resolve(name),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        FileTools.replace(path.resolve(name), content);
     }
 }

@@ -1,14 +1,12 @@
 package raft.harness.nightly;
 
+import raft.harness.files.FileTools;
 import raft.harness.report.RunFiles;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Deletes data of nightly tests that is no longer needed.
@@ -48,7 +46,7 @@ public final class Retention {
         for (String name : THIN) {
             Files.deleteIfExists(folder.resolve(name));
         }
-        deleteTree(folder.resolve("nodes"));
+        FileTools.deleteTree(folder.resolve("nodes"));
         Files.writeString(
                 folder.resolve(RunFiles.THINNED),
                 "This run was valid. Its history and logs were removed; the command in test.json"
@@ -76,24 +74,11 @@ public final class Retention {
                                 .normalize()
                                 .startsWith(night.toAbsolutePath().normalize())
                         && Files.isDirectory(folder)) {
-                    deleteTree(folder);
+                    FileTools.deleteTree(folder);
                     removed++;
                 }
             }
         }
         return removed;
-    }
-
-    private static void deleteTree(Path tree) throws IOException {
-        if (!Files.isDirectory(tree)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(tree)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        } catch (UncheckedIOException e) {
-            throw new IOException(e);
-        }
     }
 }

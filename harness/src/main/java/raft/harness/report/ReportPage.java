@@ -7,15 +7,14 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
+import raft.harness.files.FileTools;
 
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -93,19 +92,7 @@ public final class ReportPage {
      */
     public static void write(Path runFolder, Path target, long fromNanos, long toNanos)
             throws IOException {
-        String html = html(runFolder, fromNanos, toNanos, "");
-        Path fresh = target.resolveSibling(target.getFileName() + ".new");
-        try {
-            Files.writeString(fresh, html, StandardCharsets.UTF_8);
-            Files.move(
-                    fresh,
-                    target,
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException e) {
-            Files.deleteIfExists(fresh);
-            throw e;
-        }
+        FileTools.replace(target, html(runFolder, fromNanos, toNanos, ""));
     }
 
     /**

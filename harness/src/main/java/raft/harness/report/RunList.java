@@ -1,5 +1,7 @@
 package raft.harness.report;
 
+import raft.harness.files.FileTools;
+
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -10,7 +12,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -186,29 +187,16 @@ public final class RunList {
     }
 
     private void save(Map<String, Line> runs) {
-        String writer = ProcessHandle.current().pid() + "-" + Thread.currentThread().threadId();
-        Path fresh = root.resolve(INDEX + "." + writer);
+        StringBuilder text = new StringBuilder();
+        runs.forEach(
+                (name, line) ->
+                        text.append(String.join("\t", name, line.stamp, line.json)).append('\n'));
         try {
-            try (var out = Files.newBufferedWriter(fresh)) {
-                for (Map.Entry<String, Line> run : runs.entrySet()) {
-                    Line line = run.getValue();
-                    out.append(String.join("\t", run.getKey(), line.stamp, line.json));
-                    out.append('\n');
-                }
-            }
-            Files.move(
-                    fresh,
-                    root.resolve(INDEX),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            FileTools.replace(root.resolve(INDEX), text.toString());
         } catch (IOException e) {
             // The disk is full or the folder is not writable. The next listing is slower, but still
             // correct.
-            try {
-                Files.deleteIfExists(fresh);
-            } catch (IOException stays) {
-                e.addSuppressed(stays);
-            }
+
         }
     }
 

@@ -1,5 +1,7 @@
 package raft.harness.run;
 
+import raft.harness.files.FileTools;
+
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.json.JsonMapper;
@@ -12,8 +14,6 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.jar.Attributes;
@@ -140,7 +140,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
      *     edited sources do not compile
      */
     public Path build(Path sourceRoot, Path workFolder) throws IOException {
-        deleteTree(workFolder);
+        FileTools.deleteTree(workFolder);
         Path sources = workFolder.resolve("src");
         Path classes = workFolder.resolve("classes");
         Files.createDirectories(classes);
@@ -242,19 +242,6 @@ public record PlantedBug(String id, String title, String file, String find, Stri
                     Files.copy(path, target);
                 }
             }
-        }
-    }
-
-    private static void deleteTree(Path root) throws IOException {
-        if (!Files.exists(root)) {
-            return;
-        }
-        List<Path> paths = new ArrayList<>();
-        try (Stream<Path> all = Files.walk(root)) {
-            all.sorted(Comparator.reverseOrder()).forEach(paths::add);
-        }
-        for (Path path : paths) {
-            Files.delete(path);
         }
     }
 }

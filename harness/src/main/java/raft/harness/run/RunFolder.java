@@ -1,5 +1,7 @@
 package raft.harness.run;
 
+import raft.harness.files.FileTools;
+
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -70,16 +72,7 @@ public final class RunFolder {
 
     /** Saves {@code content} as formatted JSON and atomically replaces an older file. */
     public void save(String fileName, Object content) throws IOException {
-        Path fresh = path.resolve(fileName + ".new");
-        Files.write(
-                fresh,
-                (JSON.writeValueAsString(content) + "\n")
-                        .getBytes(java.nio.charset.StandardCharsets.UTF_8));
-        Files.move(
-                fresh,
-                path.resolve(fileName),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        FileTools.replace(path.resolve(fileName), JSON.writeValueAsString(content) + "\n");
     }
 
     public Path path() {

@@ -2,6 +2,8 @@ package raft.shell.bench;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.FileTools;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -131,7 +133,7 @@ final class EtcdCluster implements BenchCluster {
                 Processes.kill(process);
             }
             http.close();
-            Processes.deleteFolder(folder);
+            FileTools.deleteTree(folder);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -10,6 +10,7 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
+import raft.harness.files.FileTools;
 import raft.shell.command.Home;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -22,13 +23,11 @@ import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 /**
  * {@code ./raft dev bench history}: measures how long the user waits for commands on recorded runs,
@@ -122,7 +121,7 @@ public final class HistoryBench implements Callable<Integer> {
             out.println(JsonMapper.shared().writeValueAsString(figures));
             return 0;
         } finally {
-            deleteTree(root);
+            FileTools.deleteTree(root);
         }
     }
 
@@ -233,14 +232,6 @@ public final class HistoryBench implements Callable<Integer> {
             // Delete the index, because creating it is part of the measurement.
             Files.deleteIfExists(run.resolve("history.jsonl.index"));
             return seconds;
-        }
-    }
-
-    private static void deleteTree(Path root) throws IOException {
-        try (Stream<Path> all = Files.walk(root)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
         }
     }
 }

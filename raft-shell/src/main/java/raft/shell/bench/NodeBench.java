@@ -7,6 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import raft.harness.files.FileTools;
 import raft.shell.command.ShutdownHook;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -172,7 +173,7 @@ public final class NodeBench implements Callable<Integer> {
         } finally {
             ShutdownHook.remove(interrupted);
             if (done) {
-                Processes.deleteFolder(work);
+                FileTools.deleteTree(work);
             } else {
                 say("the logs of the nodes and the load generator are in %s", work);
             }

@@ -1,5 +1,7 @@
 package raft.shell.bench;
 
+import raft.harness.files.FileTools;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,7 +10,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -105,20 +106,9 @@ final class Processes {
                                 .completeOnTimeout(process, STOP_SECONDS_MAX, TimeUnit.SECONDS)
                                 .join());
         try {
-            deleteFolder(folder);
+            FileTools.deleteTree(folder);
         } catch (IOException | UncheckedIOException e) {
             System.err.println("not all of " + folder + " could be deleted: " + e.getMessage());
-        }
-    }
-
-    static void deleteFolder(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(folder)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path); // A dying process may have moved it.
-            }
         }
     }
 

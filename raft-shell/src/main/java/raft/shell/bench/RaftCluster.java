@@ -1,5 +1,7 @@
 package raft.shell.bench;
 
+import raft.harness.files.FileTools;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -170,7 +172,7 @@ final class RaftCluster implements BenchCluster {
                 Processes.kill(process);
             }
             http.close();
-            Processes.deleteFolder(folder);
+            FileTools.deleteTree(folder);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

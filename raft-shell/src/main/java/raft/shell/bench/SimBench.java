@@ -34,7 +34,7 @@ import java.util.concurrent.Callable;
                         + " runs per second.",
         footer = {"Example: raft dev bench sim --quick"})
 public final class SimBench implements Callable<Integer> {
-    @Option(names = "--quick", description = "takes less than 30 s")
+    @Option(names = "--quick", description = "fewer runs; takes about a minute")
     boolean quick;
 
     @Spec

@@ -8,6 +8,7 @@ import picocli.CommandLine.Spec;
 import raft.harness.docker.engine.Cleaner;
 import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.EngineException;
+import raft.harness.docker.engine.ProjectFolder;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.OutputForm;
 
@@ -62,7 +63,7 @@ public final class CleanCommand implements Callable<Integer> {
             spec.commandLine().getErr().println("raft: " + e.getMessage());
             return ExitStatus.FAILURE;
         }
-        said.addAll(Cleaner.removeCache(images));
+        said.addAll(Cleaner.removeCache(ProjectFolder.cache(), images));
         print(said);
         // What another process still uses is not left over.
         boolean failed = said.stream().anyMatch(line -> line.startsWith("could not "));

@@ -10,8 +10,9 @@ import com.github.dockerjava.api.model.SwarmInfo;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.FileTools;
+
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -36,6 +38,9 @@ import java.util.stream.Stream;
 public final class Cleaner {
     /** Temporary files and folders of image builds. The file "bootstrap.log" is kept. */
     private static final Pattern HALF_MADE = Pattern.compile("(context|bootstrap|link)\\.(?!log$)");
+
+    /** The launcher downloads Java and Maven into the cache. The lab may be running on them. */
+    private static final Set<String> KEPT = Set.of("lock", "jdk", "maven");
 
     private static final int DELETE_TRIES = 50;
     private static final long DELETE_PAUSE_MILLIS = 200;
@@ -166,13 +171,12 @@ public final class Cleaner {
     }
 
     /**
-     * Removes temporary files that a killed process left in the cache, or the whole cache if {@code
-     * whole} is true.
+     * Removes temporary files that a killed process left in the cache. If {@code whole} is true,
+     * also removes everything that the lab can build again.
      *
      * @throws IOException if something cannot be deleted
      */
-    public static List<String> removeCache(boolean whole) throws IOException {
-        Path cache = ProjectFolder.cache();
+    public static List<String> removeCache(Path cache, boolean whole) throws IOException {
         List<String> said = new ArrayList<>();
         if (!Files.isDirectory(cache)) {
             return said;
@@ -189,18 +193,16 @@ public final class Cleaner {
             }
             List<Path> inside;
             try (Stream<Path> list = Files.list(cache)) {
-                inside = list.filter(path -> !path.endsWith("lock")).sorted().toList();
+                inside =
+                        list.filter(path -> !KEPT.contains(path.getFileName().toString()))
+                                .sorted()
+                                .toList();
             }
             for (Path path : inside) {
                 if (whole || HALF_MADE.matcher(path.getFileName().toString()).lookingAt()) {
                     deleteHalfMade(path);
                     said.add("removed " + path);
                 }
-            }
-            if (whole) {
-                Files.delete(cache.resolve("lock"));
-                Files.delete(cache);
-                said.add("removed " + cache);
             }
         }
         return said;
@@ -213,9 +215,9 @@ public final class Cleaner {
     private static void deleteHalfMade(Path path) throws IOException {
         for (int triesLeft = DELETE_TRIES; ; triesLeft--) {
             try {
-                RuntimeImage.deleteTree(path);
+                FileTools.deleteTree(path);
                 return;
-            } catch (IOException | UncheckedIOException e) {
+            } catch (IOException e) {
                 if (triesLeft == 0) {
                     throw e;
                 }

@@ -10,6 +10,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.FileTools;
 import raft.harness.system.ImageSource;
 
 import java.io.BufferedOutputStream;
@@ -238,7 +239,7 @@ public final class Images {
             }
             build(context, base, image);
         } finally {
-            RuntimeImage.deleteTree(context);
+            FileTools.deleteTree(context);
         }
     }
 
@@ -277,7 +278,7 @@ public final class Images {
                     Files.writeString(context.resolve("Dockerfile"), dockerfile);
                     build(context, Map.of("RUNTIME", runtime), tag);
                 } finally {
-                    RuntimeImage.deleteTree(context);
+                    FileTools.deleteTree(context);
                 }
             }
         }
@@ -364,7 +365,7 @@ public final class Images {
                     "packages cannot be installed in a container here (" + e.getMessage() + ")");
             return false;
         } finally {
-            RuntimeImage.deleteTree(context);
+            FileTools.deleteTree(context);
         }
         String version = made.base().substring(BASE.length() + 1);
         engine.commands().tagImageCmd(DEBIAN, BASE, version).exec();
@@ -380,7 +381,7 @@ public final class Images {
             importImage(work, "net.tar", made.net());
             importImage(work, "base.tar", made.base());
         } finally {
-            RuntimeImage.deleteTree(work);
+            FileTools.deleteTree(work);
         }
     }
 
@@ -421,10 +422,8 @@ public final class Images {
                 new ProcessBuilder(program.toString(), folder.toString())
                         .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                         .redirectError(log.toFile());
-        if (RuntimeImage.runsOnFullJdk()) {
-            // The program may run Maven, and this may be the only full JDK on the machine.
-            builder.environment().put("JAVA_HOME", RuntimeImage.JAVA_HOME.toString());
-        }
+        // The program may run Maven, and this may be the only Java on the machine.
+        builder.environment().put("JAVA_HOME", RuntimeImage.JAVA_HOME.toString());
         builder.environment().putAll(environment);
         Process process = builder.start();
         try (BufferedReader out = process.inputReader()) {

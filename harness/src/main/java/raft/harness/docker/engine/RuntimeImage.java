@@ -1,14 +1,14 @@
 package raft.harness.docker.engine;
 
+import raft.harness.files.FileTools;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Builds a small Java runtime for a node. The tool jlink makes it from the JDK that runs this
@@ -38,7 +38,7 @@ enum RuntimeImage {
     }
 
     /** Returns false in a release, which has only a small runtime. */
-    static boolean runsOnFullJdk() {
+    private static boolean runsOnFullJdk() {
         return Files.isExecutable(JLINK);
     }
 
@@ -78,7 +78,7 @@ enum RuntimeImage {
                 // folder.
                 Files.move(work, ready, StandardCopyOption.ATOMIC_MOVE);
             } finally {
-                deleteTree(work);
+                FileTools.deleteTree(work);
             }
         } catch (IOException e) {
             if (Files.isDirectory(ready)) {
@@ -129,17 +129,5 @@ enum RuntimeImage {
         Files.delete(log);
         // This archive is needed only for heaps above 32 GB, and is a sixth of the runtime's size.
         Files.deleteIfExists(work.resolve("jre/lib/server/classes_nocoops.jsa"));
-    }
-
-    /** Deletes a folder and everything in it. Does nothing if it does not exist. */
-    static void deleteTree(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> tree = Files.walk(folder)) {
-            for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

@@ -30,7 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * and strobes. Must be called only in the lane for clocks.
  */
 final class Clocks {
-    static final String NOT_OURS = "this fault needs a library that only our own node loads";
 
     private static final long COMMAND_MILLIS = 10_000;
     private static final long STATUS_MILLIS = 1_000;

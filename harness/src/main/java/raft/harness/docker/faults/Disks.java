@@ -24,7 +24,6 @@ import java.util.TreeSet;
  * lane.
  */
 public final class Disks {
-    static final String NOT_OURS = "this fault needs a library that only our own node loads";
 
     /** File that fills up a small volume. */
     private static final String FILLER = "/node/.filler";

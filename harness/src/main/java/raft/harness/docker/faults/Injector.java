@@ -312,9 +312,9 @@ public final class Injector implements AutoCloseable {
             case FaultAction.PacketLoss ignored -> "";
             case FaultAction.PacketRate ignored -> rateIsPossible ? "" : Shaping.NO_HTB;
             case FaultAction.Packets ignored -> queuesArePossible ? "" : PacketQueues.NO_QUEUE;
-            case FaultAction.Clock ignored -> controlled ? "" : Clocks.NOT_OURS;
             case FaultAction.FullDisk ignored when smallVolumes -> "";
-            case FaultAction.Disk ignored -> controlled ? "" : Disks.NOT_OURS;
+            case FaultAction.Clock _, FaultAction.Disk _ ->
+                    controlled ? "" : "this fault needs a library that only our own node loads";
             case FaultAction.AddVoter(String name) when !nodes.containsKey(name) ->
                     "every node is a voter already, and there is no pod for " + name;
             case FaultAction.Membership ignored -> administrable ? "" : notAdministrable();
