@@ -379,6 +379,7 @@ public final class SimCommand implements Runnable {
                 print(out, "this run does not fail, so there is nothing to shrink");
                 return ExitStatus.VALID;
             }
+            Files.createDirectories(file.toAbsolutePath().getParent());
             ScenarioFile.write(file, scenario);
             print(
                     spec.commandLine().getErr(),
