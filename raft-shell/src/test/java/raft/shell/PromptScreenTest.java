@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.jline.terminal.Size;
 import org.jline.utils.ScreenTerminal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,9 @@ final class PromptScreenTest {
 
     private void open(int columns, String type) throws IOException {
         virtual = ScreenTerminal.withTerminal("test", type, columns, 24);
+        // After the status line has filled the last column, JLine's screen wraps the next typed
+        // character, unlike a real terminal. A spare column avoids that.
+        virtual.screen().setSize(Size.of(columns + 1, 24));
         session = new Session(folder, line -> {});
         session.setColour(false);
         shell =
@@ -108,7 +112,7 @@ final class PromptScreenTest {
         await(screen -> lastPrompt(screen).endsWith("> stat"), "the line as it was typed");
         type("us\r");
         await(" the leader: ");
-        assertThat(screen().lines()).allMatch(line -> line.length() <= columns);
+        assertThat(screen().lines()).allMatch(line -> line.stripTrailing().length() <= columns);
         // The status line starts with the kind of cluster.
         await(screen -> screen.lines().anyMatch(line -> line.startsWith(" sim")), "status line");
     }
