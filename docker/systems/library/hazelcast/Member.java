@@ -47,6 +47,10 @@ final class Member implements Store {
             return Hazelcast.newHazelcastInstance(config)::getAtomicReference;
         }
         cp.getClass().getMethod("setCPMemberCount", int.class).invoke(cp, memberCount);
+        // By default, Hazelcast repeats a write whose result is unknown, so it may happen twice.
+        cp.getClass()
+                .getMethod("setFailOnIndeterminateOperationState", boolean.class)
+                .invoke(cp, true);
         // By default, followers replace a silent leader only after 25 seconds.
         Object raft = cp.getClass().getMethod("getRaftAlgorithmConfig").invoke(cp);
         raft.getClass().getMethod("setLeaderHeartbeatPeriodInMillis", long.class).invoke(raft, 500);

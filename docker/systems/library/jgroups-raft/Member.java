@@ -62,14 +62,22 @@ final class Member implements Store, StateMachine {
         String protocols =
                 PROTOCOLS.formatted(
                         addresses.get(name), hosts, name, String.join(",", addresses.keySet()));
-        JChannel channel = new JChannel(new ByteArrayInputStream(protocols.getBytes()));
-        channel.setName(name);
-        raft = new RaftHandle(channel, this);
-        while (!channel.isConnected()) {
+        raft = join(name, protocols);
+    }
+
+    private RaftHandle join(String name, String protocols) throws Exception {
+        while (true) {
+            JChannel channel = new JChannel(new ByteArrayInputStream(protocols.getBytes()));
+            channel.setName(name);
+            RaftHandle handle = new RaftHandle(channel, this);
             try {
                 channel.connect("lab");
+                return handle;
             } catch (SecurityException e) {
-                // The others have not noticed yet that this member was away.
+                // The others have not noticed yet that this member was away. The channel has closed
+                // its log, so the next try needs a new channel, which applies the log again.
+                channel.close();
+                values.clear();
                 Thread.sleep(500);
             }
         }

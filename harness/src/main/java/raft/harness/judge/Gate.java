@@ -78,13 +78,16 @@ public record Gate(String name, boolean passed, String words) {
                         ? 0
                         : record.workloadInvokedCount() / (record.workloadNanos() / 1e9);
         if (ratePerSecond > 0) {
+            boolean reached = rate >= ratePerSecond * RATE_SHARE_MIN;
             gates.add(
                     new Gate(
                             "rate",
-                            rate >= ratePerSecond * RATE_SHARE_MIN,
+                            reached,
                             String.format(
-                                    "%.0f of the requested %.0f operations per second",
-                                    rate, ratePerSecond)));
+                                    "%.0f of the requested %.0f operations per second%s",
+                                    rate,
+                                    ratePerSecond,
+                                    reached ? "" : "; lower --rate or raise --concurrency")));
         }
         if (concurrency > 1 && ratePerSecond > 0) {
             gates.add(

@@ -2,6 +2,7 @@ package raft.harness.protocol;
 
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.FaultKind.Family;
 import raft.harness.system.ImageSource;
 import raft.harness.system.Placement;
 import raft.harness.system.Start;
@@ -30,19 +31,23 @@ public final class LibrarySystem implements SystemUnderTest {
     private final String library;
     private final String name;
     private final ProtocolSystem server;
+    private final Map<Family, String> cannot;
     private String version;
 
     /**
      * @param definition the folder with the image's Dockerfile
      * @param library its name in Maven Central, GROUP:ARTIFACT; the artifact is the system's name
      * @param version the version that runs if the user chooses none
+     * @param cannot the faults that the library does not promise to survive, each with the reason
      */
-    public LibrarySystem(Path definition, String library, String version) {
+    public LibrarySystem(
+            Path definition, String library, String version, Map<Family, String> cannot) {
         this.definition = definition;
         this.library = library;
         this.name = library.substring(library.indexOf(':') + 1);
         this.server = ProtocolSystem.ofImage(name);
         this.version = version;
+        this.cannot = cannot;
     }
 
     @Override
@@ -94,5 +99,10 @@ public final class LibrarySystem implements SystemUnderTest {
     @Override
     public boolean serves(String function) {
         return FUNCTIONS.contains(function);
+    }
+
+    @Override
+    public Map<Family, String> cannot() {
+        return cannot;
     }
 }

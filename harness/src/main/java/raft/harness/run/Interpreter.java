@@ -536,13 +536,13 @@ public final class Interpreter {
     }
 
     /**
-     * Returns whether killed nodes should have returned by now, or the event that ends an earlier
-     * fault has not happened. On a slow machine, this takes many seconds. The next fault could stop
-     * another node in the meantime, and with it the majority.
+     * Returns whether killed or restarted nodes should have returned by now, or the event that ends
+     * an earlier fault has not happened. On a slow machine, this takes many seconds. The next fault
+     * could stop another node in the meantime, and with it the majority.
      */
     private boolean awaitsEarlierFault(PlannedFault next) {
         return Stream.concat(
-                        healing.values().stream()
+                        Stream.concat(installing.values().stream(), healing.values().stream())
                                 .filter(f -> f.kind().family() == FaultKind.Family.KILL),
                         inForce.values().stream().filter(this::awaitsItsEnd))
                 .anyMatch(earlier -> earlier.endMillis() <= next.startMillis());

@@ -14,7 +14,7 @@ final class LibrarySystemTest {
     private static final Path FOLDER = Path.of("systems", "library");
 
     private final LibrarySystem system =
-            new LibrarySystem(FOLDER, "com.hazelcast:hazelcast", "3.12.13");
+            new LibrarySystem(FOLDER, "com.hazelcast:hazelcast", "3.12.13", Map.of());
 
     @Test
     void libraryNamesTheSystemAndTheUserChoosesItsVersion() {

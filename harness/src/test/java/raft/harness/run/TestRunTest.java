@@ -256,6 +256,20 @@ final class TestRunTest {
         assertThat(results.verdict()).as("%s", results.gates()).isEqualTo("valid");
     }
 
+    /** A frozen node could not shut down, so the restart would not be proven. */
+    @Test
+    void pauseWaitsForASlowRollingRestart() throws Exception {
+        cluster.injectNanos = 15_000_000_000L;
+        FaultPlan plan =
+                new FaultPlan(
+                        List.of(
+                                new PlannedFault(1, FaultKind.RESTART_ROLLING, 2_000, 7_000, NODES),
+                                new PlannedFault(2, FaultKind.PAUSE_ONE, 8_000, 12_000, NODES)));
+        List<Results.FaultResult> faults = run(plan, (folder, progress) -> cluster).faults();
+        assertThat(faults.getLast().askedMillis() - faults.getFirst().installedMillis())
+                .isBetween(0L, 100L);
+    }
+
     @Test
     void firstFaultWaitsForTheFirstWrite() throws Exception {
         cluster.refusal = asked -> cluster.nowNanos() < 9_000_000_000L ? "starting" : null;
@@ -936,7 +950,9 @@ final class TestRunTest {
                 .allMatch(
                         gate ->
                                 gate.words()
-                                        .endsWith("of the requested 5000 operations per second"));
+                                        .endsWith(
+                                                "of the requested 5000 operations per second; lower"
+                                                        + " --rate or raise --concurrency"));
     }
 
     @Test

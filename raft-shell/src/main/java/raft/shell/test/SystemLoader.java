@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.etcd.AntietcdSystem;
 import raft.harness.etcd.EtcdSystem;
+import raft.harness.faults.FaultKind.Family;
 import raft.harness.protocol.LibrarySystem;
 import raft.harness.system.SystemUnderTest;
 import raft.harness.zookeeper.ZooKeeperSystem;
@@ -41,9 +42,12 @@ public final class SystemLoader {
                             "etcd",
                             systems -> new EtcdSystem(systems.resolve("etcd")),
                             "hazelcast",
-                            library("com.hazelcast:hazelcast", "3.12.13"),
+                            library(
+                                    "com.hazelcast:hazelcast",
+                                    "3.12.13",
+                                    Map.of(Family.KILL, "Hazelcast keeps its data only in memory")),
                             "jgroups-raft",
-                            library("org.jgroups:jgroups-raft", "1.0.14.Final"),
+                            library("org.jgroups:jgroups-raft", "1.0.14.Final", Map.of()),
                             "zookeeper",
                             systems -> new ZooKeeperSystem(systems.resolve("zookeeper"))));
 
@@ -60,8 +64,9 @@ public final class SystemLoader {
 
     private SystemLoader() {}
 
-    private static Function<Path, SystemUnderTest> library(String library, String version) {
-        return systems -> new LibrarySystem(systems.resolve("library"), library, version);
+    private static Function<Path, SystemUnderTest> library(
+            String library, String version, Map<Family, String> cannot) {
+        return systems -> new LibrarySystem(systems.resolve("library"), library, version, cannot);
     }
 
     /**

@@ -8,6 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 import raft.checker.Budget;
@@ -20,6 +21,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
+import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
 import raft.harness.run.Parameters;
 import raft.harness.run.PlanFile;
@@ -54,12 +56,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -180,7 +182,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             names = "--rate",
             defaultValue = "200",
             paramLabel = "N",
-            description = "requests per second, all clients (default: 200)")
+            description = "requests per second, all clients (default: 200; other stores: 100)")
     double rate;
 
     @Option(
@@ -188,7 +190,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             defaultValue = "10",
             paramLabel = "N",
             converter = MaelstromOptions.Concurrency.Reader.class,
-            description = "clients; 2n means two per node (default: 10)")
+            description = "clients; 2n means two per node (default: 10; other stores: 20)")
     MaelstromOptions.Concurrency clients = new MaelstromOptions.Concurrency(10, false);
 
     private int concurrency;
@@ -328,6 +330,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         if (programs.isGiven()) {
             operationTimeout = programs.timeout(givenTimeout);
             faults = givenFaults == null ? programs.usualFaults() : givenFaults;
+        } else if (givenFaults == null) {
+            faults = usualFaults(otherSystem());
         }
         FaultPlan saved = savedPlan(members, kind);
         FaultChoice choice = saved == null ? choice() : FaultChoice.ofPlan(saved);
@@ -598,6 +602,9 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         }
         readCompose();
         concurrency = clients.of(nodes);
+        if (image != null || !isOurs()) {
+            adaptLoadToOtherStores();
+        }
         workload = MaelstromOptions.workload(workload);
         if (programs.maelstrom.nemesis != null) {
             givenFaults = programs.maelstrom.nemesis;
@@ -610,6 +617,21 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         }
         if (programs.isGiven()) {
             repeatScenario();
+        }
+    }
+
+    /**
+     * Without a leader, our node refuses requests at once, but most stores let them time out. Ten
+     * waiting clients would often miss half of the usual rate, and the run would not count as
+     * evidence.
+     */
+    private void adaptLoadToOtherStores() {
+        ParseResult given = spec.commandLine().getParseResult();
+        if (!given.hasMatchedOption("--rate")) {
+            rate = 100;
+        }
+        if (!given.hasMatchedOption("--concurrency")) {
+            concurrency = 20;
         }
     }
 
@@ -810,6 +832,15 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         command.getCommandSpec().usageMessage().footer(lines.toArray(String[]::new));
     }
 
+    /** Returns the default of {@code --faults}, without those that make no sense for the system. */
+    static String usualFaults(@Nullable SystemUnderTest system) {
+        List<String> families = new ArrayList<>(List.of(USUAL_FAULTS.split(",")));
+        if (system != null) {
+            system.cannot().keySet().forEach(family -> families.remove(family.label()));
+        }
+        return families.isEmpty() ? "none" : String.join(",", families);
+    }
+
     private FaultChoice choice() {
         try {
             return FaultChoice.parse(faults);
@@ -888,9 +919,9 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         words.addAll(
                 List.of(
                         "--time-limit",
-                        time.toMillis() + "ms",
+                        time.toMillisPart() == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms",
                         "--rate",
-                        String.format(Locale.ROOT, "%s", rate)));
+                        BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString()));
         words.addAll(
                 List.of(
                         "--concurrency",
@@ -951,7 +982,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                 if (programs.isGiven() && repeatable != null) {
                     programs.again(repeatable).forEach(out::println);
                 }
-                out.println("To explain: ./raft why " + results.run());
+                out.println("To explain: ./raft why " + ShortPath.argument(Path.of(results.run())));
             }
             String more = status == ExitStatus.VALID ? programs.searchMore(workload) : "";
             if (!more.isEmpty()) {

@@ -72,6 +72,13 @@ final class SystemLoaderTest {
     }
 
     @Test
+    void storeWithoutADiskIsNotKilledByDefault() {
+        assertThat(TestCommand.usualFaults(SystemLoader.load("hazelcast")))
+                .isEqualTo("partition,pause");
+        assertThat(TestCommand.usualFaults(SystemLoader.load("etcd"))).contains("kill");
+    }
+
+    @Test
     void etcdTakesSettingsAfterAColon() {
         assertThat(SystemLoader.load("etcd").name()).isEqualTo("etcd");
         assertThat(SystemLoader.load("etcd:reads=serializable").name()).isEqualTo("etcd");
