@@ -8,9 +8,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 import raft.harness.docker.engine.RunningCluster;
+import raft.harness.files.FileTools;
 import raft.harness.report.RunFiles;
 import raft.harness.report.RunList;
-import raft.harness.sim.program.Folders;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Verb;
 import raft.shell.drive.ClusterCommand;
@@ -93,7 +93,7 @@ final class WatchCommand extends Verb {
                             : verbs.execute("load", recorded(String.valueOf(what)));
             return opened == ExitStatus.VALID ? watch(terminal, own) : opened;
         } finally {
-            Folders.delete(folder);
+            FileTools.deleteTree(folder);
         }
     }
 

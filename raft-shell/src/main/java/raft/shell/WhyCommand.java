@@ -17,15 +17,16 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryWriter;
 import raft.checker.model.Models;
+import raft.harness.files.FileTools;
 import raft.harness.judge.Outcome;
 import raft.harness.report.Counterexample;
 import raft.harness.report.Failure;
 import raft.harness.report.OperationsPicture;
 import raft.harness.report.RunFiles;
 import raft.harness.report.RunSummary;
+import raft.harness.report.ShortPath;
 import raft.harness.sim.CampaignFolder;
 import raft.harness.sim.ScenarioFile;
-import raft.harness.sim.program.Folders;
 import raft.harness.sim.travel.Story;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
@@ -343,9 +344,10 @@ public final class WhyCommand implements Callable<Integer> {
             histories.out().println("How it came about, newest first:");
             StoryView.lines(story, histories.width()).forEach(histories.out()::println);
             histories.out().println();
-            say("To look around there, start './raft' and type: load " + files.folder());
+            say("To look around there, start './raft' and type:");
+            histories.out().println("  load " + ShortPath.argument(files.folder()));
         } finally {
-            Folders.delete(folder);
+            FileTools.deleteTree(folder);
         }
     }
 

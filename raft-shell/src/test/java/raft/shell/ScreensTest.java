@@ -40,25 +40,41 @@ final class ScreensTest {
     @TempDir Path folder;
 
     @Test
-    void theDocumentShowsWhatTheShellPrints() throws IOException {
+    void theExampleOfTimeTravelRemovesTheViolation() throws IOException {
+        List<String> typed =
+                Files.readAllLines(DOCS).stream()
+                        .dropWhile(line -> !line.startsWith("load "))
+                        .takeWhile(line -> !line.startsWith("save "))
+                        .map(line -> line.replaceFirst("  .*", ""))
+                        .toList();
+        assertThat(screen(typed)).containsSubsequence("BROKEN", "delayed", "no violation");
+    }
+
+    private String screen(List<String> typed) throws IOException {
         StringWriter seen = new StringWriter();
         PrintWriter writer = new PrintWriter(seen, true);
         try (Session session = new Session(folder, line -> {})) {
-            int status = Verbs.engine(session, writer, writer).script(TYPED, false, true);
+            int status = Verbs.engine(session, writer, writer).script(typed, false, true);
             assertThat(status).as(seen.toString()).isZero();
         }
+        return seen.toString();
+    }
+
+    @Test
+    void theDocumentShowsWhatTheShellPrints() throws IOException {
+        String seen = screen(TYPED);
         String begin = "<!-- screens -->\n```\n";
         String text = Files.readString(DOCS);
         int from = text.indexOf(begin) + begin.length();
         int to = text.indexOf("```\n<!-- end -->", from);
         if (Boolean.getBoolean("raft.golden.rewrite")) {
             text = text.substring(0, from) + seen + text.substring(to);
-            to = from + seen.toString().length();
+            to = from + seen.length();
             Files.writeString(DOCS, text);
         }
         assertThat(text.substring(from, to))
                 .as("-Draft.golden.rewrite=true updates %s", DOCS)
-                .isEqualTo(seen.toString());
+                .isEqualTo(seen);
         assertThat(text).contains(HelpVerb.SCREEN);
     }
 }

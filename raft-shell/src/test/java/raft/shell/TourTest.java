@@ -32,7 +32,7 @@ final class TourTest {
     @MethodSource("tours")
     void aTourShowsWhatItSays(String name) throws IOException {
         String seen = transcript(name);
-        assertThat(seen.lines()).allMatch(line -> line.startsWith("#") || line.length() <= 80);
+        assertThat(seen.lines()).allMatch(line -> line.length() <= 80);
         Path golden = GOLDEN.resolve(name + ".txt");
         GoldenFile.assertSame(golden, seen);
     }

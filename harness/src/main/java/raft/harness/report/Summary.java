@@ -107,10 +107,11 @@ public final class Summary {
                         + "longest time without a success "
                         + seconds(results.availability().longestUnavailableMillis()));
         long recoveryMillis = results.availability().recoveryMillis();
-        lines.add(
-                recoveryMillis < 0
-                        ? "  no success after the last heal"
-                        : "  first success " + seconds(recoveryMillis) + " after the last heal");
+        if (recoveryMillis >= 0) {
+            lines.add("  first success " + seconds(recoveryMillis) + " after the last heal");
+        } else if (results.faults().stream().noneMatch(fault -> fault.healed().equals("never"))) {
+            lines.add("  no success after the last heal");
+        }
         if (results.verdict().equals(Outcome.INSUFFICIENT_EVIDENCE.label())) {
             results.gates().stream()
                     .filter(gate -> !gate.passed())

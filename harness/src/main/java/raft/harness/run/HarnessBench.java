@@ -17,6 +17,7 @@ import raft.harness.cluster.NodeStatus;
 import raft.harness.docker.InstantServer;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultPlan;
+import raft.harness.files.FileTools;
 import raft.harness.judge.RunRecord;
 import raft.harness.protocol.ProtocolClients;
 import raft.harness.workload.RegisterWorkload;
@@ -27,14 +28,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Measures how many operations per second the harness itself can handle.
@@ -111,11 +110,7 @@ public final class HarnessBench {
         } finally {
             // The speed counts only if the recorded history is correct.
             verify(file);
-            try (Stream<Path> all = Files.walk(folder)) {
-                for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
+            FileTools.deleteTree(folder);
         }
     }
 

@@ -1,5 +1,7 @@
 package raft.harness.shards;
 
+import raft.harness.files.FileTools;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -106,10 +108,6 @@ public final class ShardFolders implements AutoCloseable {
     /** Deletes what was unpacked. */
     @Override
     public void close() throws IOException {
-        try (Stream<Path> all = Files.walk(unpacked)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
+        FileTools.deleteTree(unpacked);
     }
 }

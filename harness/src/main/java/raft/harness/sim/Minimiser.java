@@ -47,14 +47,16 @@ public final class Minimiser {
     /** Describes the size of a scenario in words. */
     public static String size(Scenario scenario) {
         List<Scenario.Step> script = scenario.script();
-        return scenario.options().nodeCount()
-                + " nodes, "
-                + scenario.plan().faults().size()
-                + " faults, "
-                + (script == null ? "random" : script.size())
-                + " operations, "
-                + scenario.runNanos() / 1_000_000
-                + " ms";
+        return String.join(
+                ", ",
+                count(scenario.options().nodeCount(), "node"),
+                count(scenario.plan().faults().size(), "fault"),
+                script == null ? "random operations" : count(script.size(), "operation"),
+                scenario.runNanos() / 1_000_000 + " ms");
+    }
+
+    private static String count(int count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
     }
 
     /** Returns the smallest scenario found that still fails in the same way. */

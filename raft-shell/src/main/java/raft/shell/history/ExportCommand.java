@@ -100,13 +100,7 @@ final class ExportCommand implements Callable<Integer> {
             Files.move(fresh, target, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             Files.deleteIfExists(fresh);
-            throw new IOException(
-                    "cannot write "
-                            + target
-                            + " ("
-                            + e.getMessage()
-                            + "); free some space, or choose another place with --file",
-                    e);
+            throw Histories.cannotWrite(target, e);
         }
         PrintWriter err = histories.err();
         err.println(events.length + " events written to " + target);

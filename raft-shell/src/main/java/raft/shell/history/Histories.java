@@ -19,6 +19,7 @@ import raft.shell.live.Session;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -166,5 +167,19 @@ public final class Histories implements InSession {
             String message = String.valueOf(e.getMessage());
             throw usage(message.startsWith(file + ":") ? message : file + ": " + message);
         }
+    }
+
+    /** Says why the file that {@code --file} names could not be written. */
+    static IOException cannotWrite(Path file, IOException cause) {
+        String why =
+                switch (cause) {
+                    case NoSuchFileException _ -> "its folder does not exist; create it";
+                    case AccessDeniedException _ ->
+                            "permission denied; change its folder's permissions";
+                    default -> cause.getMessage() + "; free some space";
+                };
+        return new IOException(
+                "cannot write " + file + ": " + why + ", or choose another place with --file",
+                cause);
     }
 }

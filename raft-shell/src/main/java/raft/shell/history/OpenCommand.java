@@ -78,13 +78,7 @@ final class OpenCommand implements Callable<Integer> {
                     since.toNanos(),
                     until == null ? Long.MAX_VALUE : until.toNanos());
         } catch (IOException e) {
-            throw new IOException(
-                    "cannot write "
-                            + target
-                            + " ("
-                            + e.getMessage()
-                            + "); free some space, or choose another place with --file",
-                    e);
+            throw Histories.cannotWrite(target, e);
         }
         Path shown = target.toAbsolutePath().normalize();
         if (histories.json()) {

@@ -128,6 +128,8 @@ public final class Repl {
             // prints.
             Status bottom = Status.getStatus(terminal);
             if (bottom != null) {
+                // The first update scrolls the screen, which could hide the welcome.
+                bottom.update(List.of(statusLine()));
                 Thread.ofPlatform().daemon().name("status-line").start(() -> tick(reader, bottom));
             }
         }

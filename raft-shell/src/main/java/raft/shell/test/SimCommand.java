@@ -404,8 +404,8 @@ public final class SimCommand implements Runnable {
             print(
                     out,
                     difference.isEmpty()
-                            ? "repeated in a second JVM with the same events"
-                            : "a second JVM gave other events: " + difference);
+                            ? "repeated with the same events"
+                            : "a second run gave other events: " + difference);
             print(out, "Repeat it: ./raft sim replay " + file + chosen.words());
             return ExitStatus.VIOLATION;
         }

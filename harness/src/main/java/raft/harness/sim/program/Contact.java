@@ -2,6 +2,8 @@ package raft.harness.sim.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.FileTools;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,7 +39,7 @@ public final class Contact {
                 throw first;
             }
         } finally {
-            Folders.delete(folder);
+            FileTools.deleteTree(folder);
         }
     }
 

@@ -2,6 +2,7 @@ package raft.harness.sim.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.FileTools;
 import raft.harness.judge.Judgment;
 import raft.harness.sim.Scenario;
 import raft.harness.sim.SimRun;
@@ -131,7 +132,7 @@ public final class Course {
             Judgment first = Conversations.firstMistake(program, file, rule, folder);
             return first.isViolation() ? new Failure(chapter, first, null) : null;
         } finally {
-            Folders.delete(folder);
+            FileTools.deleteTree(folder);
         }
     }
 

@@ -1,5 +1,6 @@
 package raft.harness.sim.program;
 
+import raft.harness.files.FileTools;
 import raft.harness.sim.SimOptions;
 
 import java.io.IOException;
@@ -98,7 +99,7 @@ public final class ProgramBench {
             run(cluster, startNanos + seconds * 1_000_000_000L);
             return (cluster.messageCount() - count) * 1e9 / (cluster.nowNanos() - startNanos);
         } finally {
-            Folders.delete(folder);
+            FileTools.deleteTree(folder);
         }
     }
 
@@ -120,7 +121,7 @@ public final class ProgramBench {
             run(cluster, seconds * 1_000_000_000L);
             return (cluster.eventCount() - count) * 1e9 / (System.nanoTime() - startNanos);
         } finally {
-            Folders.delete(folder);
+            FileTools.deleteTree(folder);
         }
     }
 

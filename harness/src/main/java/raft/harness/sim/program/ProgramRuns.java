@@ -6,6 +6,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
+import raft.harness.files.FileTools;
 import raft.harness.judge.Judgment;
 import raft.harness.sim.Keyed;
 import raft.harness.sim.Keyed.Purpose;
@@ -142,7 +143,7 @@ public final class ProgramRuns {
 
     private static void delete(Path folder) {
         try {
-            Folders.delete(folder);
+            FileTools.deleteTree(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
