@@ -73,6 +73,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <!-- In this order, the longest tests start first and all JVMs end at about the same time. -->
+        <configuration><runOrder>alphabetical</runOrder></configuration>
       </plugin>
     </plugins>
   </build>

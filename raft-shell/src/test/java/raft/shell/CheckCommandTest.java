@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import picocli.CommandLine;
-
 import raft.checker.Budget;
 import raft.checker.Checker;
 import raft.checker.Verdict;
@@ -62,14 +60,11 @@ final class CheckCommandTest {
     }
 
     private int check(Object... words) {
-        CommandLine commandLine = Main.commandLine();
-        commandLine.setOut(new PrintWriter(out, true));
-        commandLine.setErr(new PrintWriter(err, true));
         List<String> all = new ArrayList<>(List.of("check"));
         for (Object word : words) {
             all.add(word.toString());
         }
-        return commandLine.execute(all.toArray(new String[0]));
+        return Commands.execute(out, err, all.toArray(new String[0]));
     }
 
     private Path file(String name, String text) throws IOException {

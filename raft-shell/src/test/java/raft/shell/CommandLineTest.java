@@ -6,12 +6,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import picocli.CommandLine;
-
 import raft.harness.workload.Workloads;
 import raft.shell.command.DurationOption;
 
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 
@@ -21,10 +18,7 @@ final class CommandLineTest {
     private final StringWriter err = new StringWriter();
 
     private int execute(String... words) {
-        CommandLine commandLine = Main.commandLine();
-        commandLine.setOut(new PrintWriter(out, true));
-        commandLine.setErr(new PrintWriter(err, true));
-        return commandLine.execute(words);
+        return Commands.execute(out, err, words);
     }
 
     @ParameterizedTest

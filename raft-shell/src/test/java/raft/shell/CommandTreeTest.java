@@ -74,11 +74,14 @@ final class CommandTreeTest {
                     "ID",
                     "FILE");
 
+    private static final CommandLine TREE =
+            Verbs.commandLine(new Session(Path.of("."), line -> {}));
+
     @TempDir static Path folder;
 
     static List<String> commands() {
         List<String> all = new ArrayList<>();
-        collect(Verbs.commandLine(new Session(Path.of("."), line -> {})), "", all);
+        collect(TREE, "", all);
         return all;
     }
 
@@ -118,8 +121,7 @@ final class CommandTreeTest {
     void argumentsComplete(String path) {
         Session session = new Session(folder, line -> {});
         Map<String, Supplier<List<String>>> names = Names.byLabel(session);
-        CommandSpec spec =
-                find(Verbs.commandLine(session, path.split(" ")[0]), path).getCommandSpec();
+        CommandSpec spec = find(TREE, path).getCommandSpec();
         List<ArgSpec> arguments = new ArrayList<>(spec.positionalParameters());
         for (OptionSpec option : spec.options()) {
             if (option.arity().max() > 0 && !option.hidden()) {
@@ -149,8 +151,7 @@ final class CommandTreeTest {
     void commandsAndTheirOptionsComplete(String path) {
         List<String> words = List.of(path.split(" "));
         Session session = new Session(folder, line -> {});
-        CommandLine tree = Verbs.commandLine(session);
-        Completions completions = new Completions(tree, Names.byLabel(session));
+        Completions completions = new Completions(TREE, Names.byLabel(session));
         assertThat(completions.candidates(words.subList(0, words.size() - 1), "").stream())
                 .extracting(Named::name)
                 .contains(words.getLast());

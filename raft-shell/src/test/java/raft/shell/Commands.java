@@ -19,13 +19,19 @@ record Commands(Path root) {
     Ended run(String... words) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
+
+        List<String> all = new ArrayList<>(List.of(words));
+        all.addAll(List.of("--store", root.toString()));
+        int status = execute(out, err, all.toArray(String[]::new));
+        return new Ended(status, out.toString(), err.toString());
+    }
+
+    /** Runs one command in this JVM and returns its exit status. */
+    static int execute(StringWriter out, StringWriter err, String... words) {
         CommandLine commandLine =
                 Main.commandLine(new Session(Home.histories(), line -> {}), words);
         commandLine.setOut(new PrintWriter(out, true));
         commandLine.setErr(new PrintWriter(err, true));
-        List<String> all = new ArrayList<>(List.of(words));
-        all.addAll(List.of("--store", root.toString()));
-        int status = commandLine.execute(all.toArray(String[]::new));
-        return new Ended(status, out.toString(), err.toString());
+        return commandLine.execute(words);
     }
 }

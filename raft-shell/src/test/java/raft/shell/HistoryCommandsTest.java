@@ -8,8 +8,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import picocli.CommandLine;
-
 import raft.checker.Budget;
 import raft.checker.Checker;
 import raft.checker.Verdict;
@@ -40,13 +38,10 @@ final class HistoryCommandsTest {
     private int execute(String... words) {
         var outWriter = new StringWriter();
         var errWriter = new StringWriter();
-        CommandLine commandLine = Main.commandLine();
-        commandLine.setOut(new PrintWriter(outWriter, true));
-        commandLine.setErr(new PrintWriter(errWriter, true));
         String[] all = java.util.Arrays.copyOf(words, words.length + 2);
         all[words.length] = "--store";
         all[words.length + 1] = root.toString();
-        int status = commandLine.execute(all);
+        int status = Commands.execute(outWriter, errWriter, all);
         out = outWriter.toString();
         err = errWriter.toString();
         return status;

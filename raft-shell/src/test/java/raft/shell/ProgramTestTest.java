@@ -8,10 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import picocli.CommandLine;
-
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,10 +40,7 @@ final class ProgramTestTest {
     private int test(String... words) {
         List<String> all = new ArrayList<>(List.of("test", "--store", folder.toString()));
         all.addAll(List.of(words));
-        CommandLine commandLine = Main.commandLine();
-        commandLine.setOut(new PrintWriter(out, true));
-        commandLine.setErr(new PrintWriter(err, true));
-        return commandLine.execute(all.toArray(String[]::new));
+        return Commands.execute(out, err, all.toArray(String[]::new));
     }
 
     /**

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -19,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
 /** Compares every way of checking with brute force, on small random histories of every model. */
+@Execution(ExecutionMode.CONCURRENT)
 class FuzzTest {
     private static final int SMALL_COUNT = 10_000;
     private static final int WIDE_COUNT = 2_000;

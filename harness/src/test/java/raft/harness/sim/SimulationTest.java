@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Whole simulated runs: of the correct node, of nodes with planted bugs, and repeated ones. */
+@Execution(ExecutionMode.CONCURRENT)
 final class SimulationTest {
     private static final Path SOURCES = Path.of("../raft-node/src/main/java");
 

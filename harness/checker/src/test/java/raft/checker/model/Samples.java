@@ -6,6 +6,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -380,7 +381,7 @@ public final class Samples {
                     new Value.Seq(
                             set.stream()
                                     .map(v -> (Value) v)
-                                    .sorted((a, b) -> a.toString().compareTo(b.toString()))
+                                    .sorted(Comparator.comparingLong(v -> ((Value.Int) v).number()))
                                     .toList());
             default ->
                     model.equals(Models.STORE)

@@ -34,7 +34,7 @@ import java.util.Map;
  * run.
  */
 @Tag("containers")
-final class WorkloadsContainersTest {
+final class EveryWorkloadContainersTest {
     @TempDir private static Path folder;
     private static StandInCluster shared;
     private static long faultCount;
