@@ -90,7 +90,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
     @Option(
             names = "--model-path",
             paramLabel = "JAR",
-            description = "jar with your own model class")
+            description = "jar or folder with your own model class")
     private @Nullable String modelPath;
 
     @Option(
