@@ -34,7 +34,7 @@ import java.util.concurrent.Callable;
                         + " runs per second.",
         footer = {"Example: raft dev bench sim --quick"})
 public final class SimBench implements Callable<Integer> {
-    @Option(names = "--quick", description = "fewer runs; takes about a minute")
+    @Option(names = "--quick", description = "fewer runs; takes one or two minutes")
     boolean quick;
 
     @Spec
