@@ -82,6 +82,9 @@ final class Reads {
     }
 
     void serveReads(Role.Leader leader) {
+        if (leader.reads.isEmpty()) {
+            return;
+        }
         long confirmed = heartbeats.confirmedRound(leader);
         while (!leader.reads.isEmpty()) {
             Role.PendingRead read = leader.reads.getFirst();

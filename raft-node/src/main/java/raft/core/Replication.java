@@ -62,6 +62,9 @@ final class Replication {
      * (Figure 8). The leader, too, counts only what is on its own disk.
      */
     void advanceCommit(Role.Leader leader) {
+        if (state.commitIndex() == log.lastIndex()) {
+            return;
+        }
         long index =
                 state.reachedByMajority(leader, durability.durableIndex(), Progress::matchIndex);
         if (index > state.commitIndex() && log.termAt(index) == state.term()) {

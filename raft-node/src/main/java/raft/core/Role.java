@@ -107,13 +107,12 @@ sealed interface Role {
          * Returns one value per voter: {@code own} for the leader itself, {@code ofPeer} for the
          * others. A leader that is not a voter is not counted (thesis §4.2.2).
          */
-        long[] perVoter(
-                List<NodeId> voters, NodeId self, long own, ToLongFunction<Progress> ofPeer) {
+        long[] perVoter(List<NodeId> voters, long own, ToLongFunction<Progress> ofPeer) {
             long[] values = new long[voters.size()];
             for (int i = 0; i < values.length; i++) {
                 NodeId voter = voters.get(i);
                 Progress peer = progress.get(voter);
-                values[i] = voter.equals(self) || peer == null ? own : ofPeer.applyAsLong(peer);
+                values[i] = peer == null ? own : ofPeer.applyAsLong(peer);
             }
             return values;
         }

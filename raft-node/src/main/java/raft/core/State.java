@@ -230,8 +230,7 @@ final class State {
     }
 
     long reachedByMajority(Role.Leader leader, long own, ToLongFunction<Progress> ofPeer) {
-        return Quorum.reachedByMajority(
-                leader.perVoter(membership.voters(), config.self(), own, ofPeer));
+        return Quorum.reachedByMajority(leader.perVoter(membership.voters(), own, ofPeer));
     }
 
     List<NodeId> otherVoters() {

@@ -182,7 +182,9 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             names = "--rate",
             defaultValue = "200",
             paramLabel = "N",
-            description = "requests per second, all clients (default: 200; other stores with faults: 100)")
+            description =
+                    "requests per second, all clients (default: 200; other stores with faults:"
+                            + " 100)")
     double rate;
 
     @Option(
@@ -190,7 +192,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             defaultValue = "10",
             paramLabel = "N",
             converter = MaelstromOptions.Concurrency.Reader.class,
-            description = "clients; 2n means two per node (default: 10; other stores with faults: 20)")
+            description =
+                    "clients; 2n means two per node (default: 10; other stores with faults: 20)")
     MaelstromOptions.Concurrency clients = new MaelstromOptions.Concurrency(10, false);
 
     private int concurrency;
@@ -602,7 +605,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         }
         readCompose();
         concurrency = clients.of(nodes);
-        if ((image != null || !isOurs()) && !"none".equals(givenFaults)) { adaptLoadToOtherStores();
+        if ((image != null || !isOurs()) && !"none".equals(givenFaults)) {
+            adaptLoadToOtherStores();
         }
         workload = MaelstromOptions.workload(workload);
         if (programs.maelstrom.nemesis != null) {
