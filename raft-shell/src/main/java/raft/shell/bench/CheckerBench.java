@@ -149,6 +149,8 @@ public final class CheckerBench implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--part takes " + String.join(", ", PARTS));
         }
+        requireInput("recorded", "--data", data);
+        requireInput("porcupine", "--porcupine", porcupine);
         if (data != null && parts.contains("recorded")) {
             if (!Files.isDirectory(data)) {
                 throw new ParameterException(
@@ -177,6 +179,15 @@ public final class CheckerBench implements Callable<Integer> {
         out.println(JsonMapper.shared().writeValueAsString(figures));
         out.flush();
         return 0;
+    }
+
+    /** A part without its input is skipped, unless the user asked for it. */
+    private void requireInput(String part, String option, @Nullable Path input) {
+        boolean chosen = spec.commandLine().getParseResult().hasMatchedOption("--part");
+        if (chosen && parts.contains(part) && input == null) {
+            throw new ParameterException(
+                    spec.commandLine(), "--part " + part + " needs " + option + " FOLDER");
+        }
     }
 
     private List<Case> cases() {
