@@ -115,7 +115,7 @@ final class ReportSpeedInBrowserTest {
                                 "--cluster",
                                 "sim",
                                 "--time-limit",
-                                "60s",
+                                "75s",
                                 "--rate",
                                 "2000",
                                 "--concurrency",

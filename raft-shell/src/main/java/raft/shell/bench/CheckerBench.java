@@ -21,7 +21,6 @@ import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.model.Models;
-import raft.shell.history.CheckCommand;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -79,7 +78,9 @@ public final class CheckerBench implements Callable<Integer> {
         }
     }
 
-    @Spec private @Nullable CommandSpec spec;
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
 
     @Option(names = "--quick", description = "small histories, one seed; takes less than a minute")
     private boolean quick;
@@ -137,9 +138,7 @@ public final class CheckerBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (spec == null) {
-            throw new IllegalStateException("picocli has not injected the command's spec");
-        }
+
         PrintWriter out = spec.commandLine().getOut();
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("bench", "checker");
@@ -338,7 +337,7 @@ public final class CheckerBench implements Callable<Integer> {
      * file alone.
      */
     private Map<String, Object> recorded(Path folder, PrintWriter out) throws IOException {
-        List<Path> files = CheckCommand.histories(folder);
+        List<Path> files = WarmChecks.files(folder);
         Map<String, Object> figure = new LinkedHashMap<>();
         figure.put("files", files.size());
         double verdicts = microseconds("verdicts", folder, "");

@@ -41,9 +41,16 @@ public class WarmChecks {
 
     private final List<History> histories = new ArrayList<>();
 
+    /** Returns the histories of a folder, without empty files: Porcupine's test data has one. */
+    static List<Path> files(Path folder) throws IOException {
+        return CheckCommand.histories(folder).stream()
+                .filter(path -> path.toFile().length() > 0)
+                .toList();
+    }
+
     @Setup
     public void read() throws IOException {
-        for (Path path : CheckCommand.histories(Path.of(folder))) {
+        for (Path path : files(Path.of(folder))) {
             if (file.isEmpty() || path.endsWith(file)) {
                 histories.add(HistoryFormat.read(path, warning -> {}));
             }
