@@ -80,20 +80,6 @@ final class CommandRun {
     }
 
     /**
-     * Runs {@code ./raft test} until it reports a violation, and returns its results. It must leave
-     * no container behind.
-     */
-    static JsonNode firstViolation(Path folder, String options) throws Exception {
-        CommandRun run =
-                test(folder, List.of(), (options + " --time-limit 150s --output json").split(" "));
-        run.await("violation", () -> run.said().contains("VIOLATION at event"));
-        run.interrupt();
-        assertThat(run.awaitEnd()).as(run.said()).isEqualTo(1);
-        assertThat(run.containers()).as("left behind").isEmpty();
-        return run.json();
-    }
-
-    /**
      * Writes a plan that kills a single node after a write, until the workload ends. No client can
      * overwrite a lost value, so the final reads are certain to miss it.
      */

@@ -35,8 +35,10 @@ final class EtcdContainersTest {
 
     @Test
     void readsThatItAnswersAloneAreFoundAndExplained() throws Exception {
-        String options = "--system etcd:reads=serializable --nodes 5 --faults partition --seed 4";
-        JsonNode results = CommandRun.firstViolation(folder, options);
+        String options =
+                "--system etcd:reads=serializable --nodes 5 --faults partition --seed 4"
+                        + " --time-limit 15s --rate 200 --concurrency 10";
+        JsonNode results = CommandRun.results(folder, 1, options);
         assertThat(results.get("verdict").asString()).isEqualTo("violation");
         assertThat(results.get("explanation").asString()).contains("read").contains("returned");
         assertThat(results.get("repeat").asString()).contains("--system etcd:reads=serializable");

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /** A planted bug on real containers. */
 @Tag("containers")
@@ -31,8 +32,13 @@ final class PlantedBugContainersTest {
     void leaderThatAnswersReadsWithoutAQuorumIsReportedWithTheOperationsConcerned()
             throws Exception {
         String options =
-                "--seed 5 --rate 400 --concurrency 20 --faults partition-leader-alone --bug L1";
-        JsonNode results = CommandRun.firstViolation(folder, options);
+                "--seed 5 --time-limit 150s --output json --rate 400 --concurrency 20"
+                        + " --faults partition-leader-alone --bug L1";
+        CommandRun run = CommandRun.test(folder, List.of(), options.split(" "));
+        run.await("violation", () -> run.said().contains("VIOLATION at event"));
+        run.interrupt();
+        assertThat(run.awaitEnd()).as(run.said()).isEqualTo(1);
+        JsonNode results = run.json();
         assertThat(results.get("verdict").asString()).isEqualTo("violation");
         assertThat(results.get("linearizability").asString()).isEqualTo("violation");
         assertThat(results.get("explanation").asString()).contains("read");

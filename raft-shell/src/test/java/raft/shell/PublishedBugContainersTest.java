@@ -24,8 +24,9 @@ final class PublishedBugContainersTest {
     @Test
     void bothSidesOfAPartitionedHazelcastAcceptWrites() throws Exception {
         String options =
-                "--system hazelcast:version=3.8.3 --nodes 3 --faults partition-halves --rate 50";
-        JsonNode results = CommandRun.firstViolation(folder, options);
+                "--system hazelcast:version=3.8.3 --nodes 3 --faults partition-halves --rate 50"
+                        + " --concurrency 10 --time-limit 20s";
+        JsonNode results = CommandRun.results(folder, 1, options);
         assertThat(results.get("verdict").asString()).isEqualTo("violation");
     }
 }

@@ -171,8 +171,8 @@ public final class Cleaner {
     }
 
     /**
-     * Removes temporary files that a killed process left in the cache. If {@code whole} is true,
-     * also removes everything that the lab can build again.
+     * Removes temporary files that a killed process left in the cache. If {@code whole} is true, it
+     * also removes the nodes' Java runtimes and the build logs.
      *
      * @throws IOException if something cannot be deleted
      */
