@@ -8,7 +8,7 @@
  *
  * Covers: files that grow at their end, and preallocated files whose zeros are overwritten from front to back (logs, snapshots).
  * Does not cover: renames and deletions without a sync of the folder, writes through mmap, and other bytes overwritten in place.
- * These overwrites are counted, so the harness knows that its records are incomplete.
+ * These overwrites are only counted, in word 9.
  *
  * Layout of the file /raftlab/disk, in words of 8 bytes:
  *   0 magic  1 flag: block syncs  2 delay of each sync in ms  3 flag: disk full  4 flag: disk broken
@@ -94,7 +94,7 @@ static volatile uint64_t *slot(const struct stat *st) {
       return s;
     }
   }
-  control[OVERWRITTEN]++; /* No slot is free: tell the harness that the records are incomplete. */
+  control[OVERWRITTEN]++; /* No slot is free, so the records are incomplete. */
   return 0;
 }
 
@@ -199,7 +199,7 @@ ssize_t write(int fd, const void *bytes, size_t count) {
     before_overwrite(fd, &st, bytes, count, lseek(fd, 0, SEEK_CUR));
   ssize_t done = real_write(fd, bytes, count);
   int error = errno;
-  /* Only the position after the write is right with O_APPEND too. Update st_size, or slot() would treat the file as new. */
+  /* With O_APPEND, the position is known only after the write. Update st_size, or slot() would treat the file as new. */
   off_t end = lseek(fd, 0, SEEK_CUR);
   st.st_size = end;
   after_write(fd, &st, end - done, done);

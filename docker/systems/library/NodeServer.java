@@ -105,7 +105,7 @@ public final class NodeServer {
 
     private Body answer(DataInputStream request) throws IOException {
         int operation = request.readByte();
-        request.readByte(); // Flags: every read is as fresh as the library can make it.
+        request.readByte(); // Ignore the flags: every read uses the library's strongest mode.
         String key = text(request, request.readShort());
         String expected = null;
         if (operation == 3 && request.readByte() != 0) {

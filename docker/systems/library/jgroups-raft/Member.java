@@ -18,9 +18,7 @@ import java.util.stream.Collectors;
 
 /** One member of a jgroups-raft cluster. Reads and writes are entries of its log. */
 final class Member implements Store, StateMachine {
-    /**
-     * The usual protocols for TCP. Members notice a missing one after two seconds instead of 40.
-     */
+    /** The usual protocols for TCP. A missing member is noticed after two seconds instead of 40. */
     private static final String PROTOCOLS =
             """
             <config xmlns="urn:org:jgroups">

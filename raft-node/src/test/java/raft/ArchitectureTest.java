@@ -22,9 +22,7 @@ final class ArchitectureTest {
 
     private static final String[] PLAIN_JAVA = {"java.lang..", "java.util..", "org.jspecify.."};
 
-    /**
-     * Set.of, Map.of and their like: their order of iteration changes with every start of the JVM.
-     */
+    /** The iteration order of Set.of, Map.of and similar changes with every start of the JVM. */
     private static final DescribedPredicate<JavaMethodCall> ITERATES_DIFFERENTLY_EACH_START =
             new DescribedPredicate<>("makes an immutable set or map") {
                 @Override

@@ -77,7 +77,7 @@ final class ArchitectureTest {
                 .check(HARNESS);
     }
 
-    /** A plan or a workload must decide the same, whenever it is asked. */
+    /** Plans and workloads must be deterministic. */
     @ParameterizedTest
     @CsvSource({"workload", "faults"})
     void purePackagesHaveNoClockAndNoUnseededRandomness(String owner) {

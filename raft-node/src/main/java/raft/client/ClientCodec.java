@@ -66,8 +66,7 @@ public final class ClientCodec {
         return switch (outcome) {
             case 0 -> new ServerHello.Accepted(version, in.id(), in.id());
             case 1 -> new ServerHello.Refused(version, in.message());
-            default ->
-                    throw in.invalid("A handshake has no outcome " + outcome + ", only 0 and 1.");
+            default -> throw in.invalid("The handshake has the unknown outcome " + outcome + ".");
         };
     }
 
@@ -185,7 +184,7 @@ public final class ClientCodec {
                     case OK -> takeOk(in);
                     case REFUSED -> takeRefused(in);
                     case UNKNOWN -> new Reply.Unknown(in.message());
-                    default -> throw in.invalid("A reply has no status " + status + ".");
+                    default -> throw in.invalid("A reply has the unknown status " + status + ".");
                 };
         in.end("reply");
         return new Answer(id, reply);

@@ -99,11 +99,11 @@ public final class ClientConnection implements AutoCloseable {
                 return answer.reply();
             }
             throw new IOException(
-                    "a reply to request "
-                            + answer.id()
-                            + " came where one to "
+                    "expected a reply to request "
                             + id
-                            + " was due: "
+                            + ", but got one to request "
+                            + answer.id()
+                            + ": "
                             + answer.reply());
         } catch (IOException e) {
             close();

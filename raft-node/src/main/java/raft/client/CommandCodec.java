@@ -91,9 +91,9 @@ final class CommandCodec {
         }
         if (lowestOpen < 1 || sequence < lowestOpen) {
             throw in.invalid(
-                    "Sequence numbers begin at 1 and none is below the lowest open one, not "
+                    "Expected 1 <= lowest open <= sequence, but got sequence "
                             + sequence
-                            + " with "
+                            + " and lowest open "
                             + lowestOpen
                             + ".");
         }
@@ -110,7 +110,7 @@ final class CommandCodec {
 
     private static ProtocolException unknownFlags(Fields in, int flags) {
         return (flags & CONSISTENCY_MASK) == flags
-                ? in.unsupported("This server does not know the flags " + flags + " there.")
+                ? in.unsupported("This operation does not support the flags " + flags + ".")
                 : in.unsupported("This server does not know the flags " + flags + ".");
     }
 
@@ -238,7 +238,7 @@ final class CommandCodec {
     }
 
     private static @Nullable Bytes optionalValue(Fields in) throws ProtocolException {
-        return in.bool("whether a value is expected") ? in.value() : null;
+        return in.bool("the field 'present'") ? in.value() : null;
     }
 
     private static @Nullable String optionalId(Fields in) throws ProtocolException {

@@ -10,7 +10,7 @@ public enum Consistency {
      */
     LEASE(1),
     /**
-     * What the contacted node has applied so far, which may be arbitrarily old. Any node answers.
+     * What the contacted node has applied so far, which may be arbitrarily old. Any member answers.
      */
     STALE(2);
 

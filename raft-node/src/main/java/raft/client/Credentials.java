@@ -75,7 +75,7 @@ public final class Credentials {
             throws IOException {
         X509Certificate own = certificates(certificate).getFirst();
         if (!belongTogether(own, key(key))) {
-            throw new IOException("the key " + key + " is not that of " + certificate);
+            throw new IOException("the key " + key + " does not match " + certificate);
         }
         try {
             own.checkValidity();
@@ -132,7 +132,7 @@ public final class Credentials {
         return PROTOCOLS.clone();
     }
 
-    /** Returns the DNS names in the own certificate. */
+    /** Returns the DNS names in this program's certificate. */
     public List<String> ownNames() {
         return ownNames;
     }
@@ -224,7 +224,7 @@ public final class Credentials {
                 found.add((X509Certificate) one);
             }
         } catch (CertificateException e) {
-            throw new IOException(file + " holds no certificates in PEM: " + e.getMessage(), e);
+            throw new IOException(file + " is not a PEM certificate: " + e.getMessage(), e);
         }
         if (found.isEmpty()) {
             throw new IOException(file + " holds no certificate");
@@ -240,8 +240,8 @@ public final class Credentials {
         if (from < 0 || to < from) {
             throw new IOException(
                     file
-                            + " holds no key as PKCS #8 in PEM; openssl pkcs8 -topk8 -nocrypt"
-                            + " converts others");
+                            + " is not an unencrypted PKCS #8 key in PEM; convert it with"
+                            + " 'openssl pkcs8 -topk8 -nocrypt'");
         }
         byte[] encoded;
         try {

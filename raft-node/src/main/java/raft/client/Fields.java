@@ -49,7 +49,7 @@ final class Fields {
     boolean bool(String what) throws ProtocolException {
         int value = u8(what);
         if (value > 1) {
-            throw invalid(capital(what) + " is 0 or 1, not " + value + ".");
+            throw invalid("Expected 0 or 1 for " + what + ", not " + value + ".");
         }
         return value == 1;
     }
@@ -172,9 +172,5 @@ final class Fields {
                             + in.remaining()
                             + " left.");
         }
-    }
-
-    private static String capital(String what) {
-        return Character.toUpperCase(what.charAt(0)) + what.substring(1);
     }
 }

@@ -62,7 +62,7 @@ public final class PipelinedClient implements AutoCloseable {
         try {
             selector = Selector.open();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make a selector", e);
+            throw new UncheckedIOException("cannot open a selector", e);
         }
         thread = new Thread(this::run, "raft-client");
         thread.setDaemon(true);
@@ -207,10 +207,7 @@ public final class PipelinedClient implements AutoCloseable {
                 Callback callback = waiting.remove(answer.id());
                 if (callback == null) {
                     throw new IOException(
-                            "a reply to request "
-                                    + answer.id()
-                                    + " which does not wait: "
-                                    + answer.reply());
+                            "unexpected reply to request " + answer.id() + ": " + answer.reply());
                 }
                 callback.replied(answer.reply());
             }

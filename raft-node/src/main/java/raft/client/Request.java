@@ -13,8 +13,8 @@ import raft.base.Refusal;
  * decides the type, and only {@link Delete} resets it. A write for another type is refused as
  * {@link Refusal#WRONG_TYPE}.
  *
- * <p>Constructors throw IllegalArgumentException for sizes outside {@link Limits}, so every
- * existing request can be sent.
+ * <p>Constructors throw IllegalArgumentException for sizes outside {@link Limits}, so every request
+ * that was constructed can be sent.
  */
 public sealed interface Request {
     /** A request about one key. */
@@ -227,9 +227,9 @@ public sealed interface Request {
             }
             if (lowestOpen < 1 || sequence < lowestOpen) {
                 throw new IllegalArgumentException(
-                        "sequence numbers begin at 1 and none is below the lowest open one, not "
+                        "expected 1 <= lowestOpen <= sequence, but got sequence "
                                 + sequence
-                                + " with "
+                                + " and lowestOpen "
                                 + lowestOpen);
             }
         }
@@ -268,7 +268,8 @@ public sealed interface Request {
         }
 
         /**
-         * Makes a learner that has caught up a voter. Answers {@link Result.Done} once committed.
+         * Makes a learner a voter once it has caught up. Answers {@link Result.Done} once
+         * committed.
          */
         record Promote(String id) implements Admin {
             public Promote {
@@ -300,7 +301,7 @@ public sealed interface Request {
         record TakeSnapshot() implements Admin {}
 
         /**
-         * Starts an election now, on any voter, as if its election timeout had expired. Answers
+         * Starts an election now, without a pre-vote, on any voter except the leader. Answers
          * {@link Result.Done}.
          */
         record StartElection() implements Admin {}

@@ -61,23 +61,23 @@ final class ResultCodec {
             case ELEMENTS -> new Result.Elements(in.values());
             case HELD -> new Result.Held(in.u64("the token"), in.value());
             case KEYS -> {
-                boolean more = in.bool("whether there are more keys");
+                boolean more = in.bool("the field 'more'");
                 yield new Result.Keys(in.keys(), more);
             }
             case CONFIGURATION -> readConfiguration(in);
-            default -> throw in.invalid("A reply has no result " + code + ".");
+            default -> throw in.invalid("A reply has the unknown result " + code + ".");
         };
     }
 
     private static Result readConfiguration(Fields in) throws ProtocolException {
         long logIndex = in.u64("the configuration's log index");
-        boolean committed = in.bool("whether it is committed");
+        boolean committed = in.bool("the field 'committed'");
         int count = in.count("members", MEMBER_BYTES_MIN);
         List<Member> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             String id = in.id();
             String address = in.id();
-            boolean voter = in.bool("whether it votes");
+            boolean voter = in.bool("the field 'voter'");
             try {
                 members.add(new Member(id, address, voter));
             } catch (IllegalArgumentException e) {

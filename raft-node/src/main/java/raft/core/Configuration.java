@@ -18,7 +18,7 @@ import java.util.List;
  * @param members sorted by id, without duplicates; empty for a node that waits to be added
  */
 public record Configuration(List<Member> members) {
-    /** No members: what a node knows that waits to be added. */
+    /** The empty configuration of a node that waits to be added. */
     public static final Configuration NONE = new Configuration(List.of());
 
     // Flags of an encoded member.

@@ -33,7 +33,7 @@ public sealed interface Effect {
     /**
      * Apply a committed entry to the state machine. Each index comes once, in ascending order.
      *
-     * @param requestId client request to answer "ok" with the result; 0 if this node owes no answer
+     * @param requestId client request that gets the result; 0 if this node owes no answer
      */
     record Apply(Entry entry, long requestId) implements Effect {}
 

@@ -29,7 +29,7 @@ final class ElectionTimer {
         deadlineNanos = nowNanos + timeout + Math.floorMod(draw, timeout);
     }
 
-    /** On the clock given to {@link Raft#step}. */
+    /** Returns when the timer expires, on the clock of {@link Raft#step}. */
     long deadlineNanos() {
         return deadlineNanos;
     }

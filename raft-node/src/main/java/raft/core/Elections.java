@@ -208,8 +208,7 @@ final class Elections {
             state.refuse(
                     requestId,
                     Refusal.NOT_POSSIBLE_NOW,
-                    "Leases are on, and this node may have promised one to a leader; hand the"
-                            + " leadership over instead.");
+                    "A leader's lease may depend on this node; transfer the leadership instead.");
         } else {
             // The others should vote even if they hear from a live leader, unless they may have
             // promised it a lease.

@@ -81,6 +81,6 @@ public sealed interface Event {
     /** All chunks of {@link Effect.KeepChunk} are durable and form a valid snapshot. */
     record SnapshotReceived(Snapshot snapshot) implements Event {}
 
-    /** The received chunks did not form a valid snapshot and were discarded. */
+    /** The received snapshot was damaged or did not fit on the disk, and was discarded. */
     record SnapshotSpoilt(long index, long term) implements Event {}
 }

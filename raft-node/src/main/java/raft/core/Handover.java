@@ -139,7 +139,7 @@ final class Handover {
                 || (!transfer.named() && !leader.equals(config.self()))) {
             state.emit(new Effect.Done(transfer.requestId()));
         } else {
-            fail(transfer, leader + " leads now, not " + transfer.target() + ".");
+            fail(transfer, leader + " is the leader now, not " + transfer.target() + ".");
         }
     }
 

@@ -34,7 +34,7 @@ final class Invariants {
         require(
                 raft.term() >= term,
                 raft,
-                "terms only rise (§5.1): the term fell from",
+                "terms only rise (§5.1): the term fell from %s to %s",
                 term,
                 raft.term());
         // At most one vote per term, which never changes (§5.2).
@@ -56,32 +56,32 @@ final class Invariants {
         require(
                 raft.commitIndex() >= commitIndex,
                 raft,
-                "what is committed stays (§5.3): the commit index fell from",
+                "what is committed stays (§5.3): the commit index fell from %s to %s",
                 commitIndex,
                 raft.commitIndex());
         require(
                 raft.appliedIndex() >= appliedIndex,
                 raft,
-                "what is applied stays (§5.3): applied fell from",
+                "what is applied stays (§5.3): applied fell from %s to %s",
                 appliedIndex,
                 raft.appliedIndex());
         // applied ≤ commit ≤ last; durable ≤ last.
         require(
                 raft.appliedIndex() <= raft.commitIndex(),
                 raft,
-                "only what is committed is applied (§5.3): applied and commit",
+                "only what is committed is applied (§5.3): applied %s, commit %s",
                 raft.appliedIndex(),
                 raft.commitIndex());
         require(
                 raft.commitIndex() <= raft.lastIndex(),
                 raft,
-                "only what is in the log is committed (§5.3): commit and last",
+                "only what is in the log is committed (§5.3): commit %s, last %s",
                 raft.commitIndex(),
                 raft.lastIndex());
         require(
                 raft.durableIndex() <= raft.lastIndex(),
                 raft,
-                "only what is in the log is durable: durable and last",
+                "only what is in the log is durable: durable %s, last %s",
                 raft.durableIndex(),
                 raft.lastIndex());
         // snapshot ≤ applied; all compacted entries are in a snapshot (§7).
@@ -90,26 +90,26 @@ final class Invariants {
         require(
                 newest >= snapshotIndex,
                 raft,
-                "snapshots only get newer (§7): the snapshot fell from",
+                "snapshots only get newer (§7): the snapshot fell from %s to %s",
                 snapshotIndex,
                 newest);
         require(
                 newest <= raft.appliedIndex(),
                 raft,
-                "snapshots hold what was applied (§7): snapshot and applied",
+                "snapshots hold what was applied (§7): snapshot %s, applied %s",
                 newest,
                 raft.appliedIndex());
         require(
                 raft.firstIndex() <= newest + 1,
                 raft,
-                "what the log lost is in a snapshot (§7): the log's first and the snapshot's last",
+                "compacted entries are in a snapshot (§7): log begins at %s, snapshot ends at %s",
                 raft.firstIndex(),
                 newest);
         // No entry comes from a term that this node has not reached (§5.1).
         require(
                 raft.lastTerm() <= raft.term(),
                 raft,
-                "no entry of a later term (§5.1): last entry's and current term",
+                "no entry of a later term (§5.1): last entry has term %s, current term is %s",
                 raft.lastTerm(),
                 raft.term());
         boolean leads = raft.role() == Effect.RoleName.LEADER;
@@ -118,7 +118,7 @@ final class Invariants {
             require(
                     raft.lastIndex() >= lastIndex,
                     raft,
-                    "leader append-only (§5.3): the log shrank from",
+                    "leader append-only (§5.3): the log shrank from %s to %s",
                     lastIndex,
                     raft.lastIndex());
         }
@@ -224,24 +224,23 @@ final class Invariants {
     }
 
     /**
-     * Returns which rule a leader breaks if it lets a follower's reads wait only for {@code
-     * readIndex}, or null.
+     * Returns which rule a leader breaks by sending this read index to a follower, or null.
      *
      * @param knownCommitIndex the follower's commit index when it asked the leader
      */
     static @Nullable String brokenReadIndex(long readIndex, long knownCommitIndex) {
         return readIndex >= knownCommitIndex
                 ? null
-                : "read rule (thesis §6.4): the leader has reads wait for index "
+                : "read rule (thesis §6.4): the leader sent read index "
                         + readIndex
                         + ", but "
                         + knownCommitIndex
-                        + " was known to be committed when they came";
+                        + " was known to be committed when the reads arrived";
     }
 
     /**
-     * match ≤ last and match < next for every follower. Within a term, match never falls, unless
-     * the follower lost entries.
+     * Checks that match ≤ last and match &lt; next for every follower. Within a term, match never
+     * falls, unless the follower lost entries.
      */
     private void checkFollowers(Raft raft, boolean ledBefore) {
         if (!ledBefore) {
@@ -252,17 +251,22 @@ final class Invariants {
             require(
                     match <= raft.lastIndex(),
                     raft,
-                    "match is in the leader's log (§5.3): match and last",
+                    "match is in the leader's log (§5.3): match %s, last %s",
                     match,
                     raft.lastIndex());
             long next = peer.getValue().nextIndex();
-            require(match < next, raft, "match is before next (§5.3): match and next", match, next);
+            require(
+                    match < next,
+                    raft,
+                    "match is before next (§5.3): match %s, next %s",
+                    match,
+                    next);
             Long before = matchIndexes.put(peer.getKey(), match);
             boolean mayFall = peer.getValue().hasForgotten();
             require(
                     before == null || before <= match || mayFall,
                     raft,
-                    "match only rises in a term (§5.3): match fell from",
+                    "match only rises in a term (§5.3): match fell from %s to %s",
                     before == null ? 0 : before,
                     match);
         }
@@ -282,15 +286,15 @@ final class Invariants {
         require(
                 !own || raft.commitIndex() >= raft.termStartIndex(),
                 raft,
-                "no change of members before an entry of the term (thesis §4.1): commit and the"
-                        + " term's start",
+                "no change of members before an entry of the term (thesis §4.1): commit %s, but"
+                        + " the term starts at %s",
                 raft.commitIndex(),
                 raft.termStartIndex());
         require(
                 !own || membership.uncommittedCount() <= 1,
                 raft,
-                "one change of members at a time (thesis §4.1): uncommitted configurations,"
-                        + " allowed",
+                "one change of members at a time (thesis §4.1): %s configurations are"
+                        + " uncommitted, at most %s may be",
                 membership.uncommittedCount(),
                 1);
     }
@@ -307,7 +311,7 @@ final class Invariants {
 
     private static void require(boolean holds, Raft raft, String what, long first, long second) {
         if (!holds) {
-            throw new IllegalStateException(what + " " + first + ", " + second + "; " + dump(raft));
+            throw new IllegalStateException(what.formatted(first, second) + "; " + dump(raft));
         }
     }
 

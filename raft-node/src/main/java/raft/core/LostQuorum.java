@@ -13,7 +13,7 @@ import java.util.List;
  * <p>The node becomes the only voter. For this, its log gets an entry of kind {@link
  * Entry.Kind#RECOVERY} at the end, in a new term in which the node has voted for itself. So the
  * node wins its next election, and nodes that are added later learn from the log what happened.
- * This class does not keep out old nodes with older data: for that, the cluster needs a new name.
+ * This class does not keep out old nodes with older data: for that, the cluster needs a new id.
  */
 public final class LostQuorum {
     private LostQuorum() {}

@@ -188,7 +188,7 @@ final class Membership {
             case Change.Promote ignored -> now.isVoter(id) ? id + " is a voter already." : null;
             case Change.Remove ignored ->
                     voters.equals(List.of(id))
-                            ? id + " is the only voter: without it nothing can be decided."
+                            ? id + " is the only voter and cannot be removed."
                             : null;
         };
     }

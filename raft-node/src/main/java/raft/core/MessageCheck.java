@@ -58,7 +58,10 @@ final class MessageCheck {
             case Message.PreVoteRequest(long _, long next, long lastIndex, long lastTerm) ->
                     next == term + 1
                             ? ofPosition(lastIndex, lastTerm, term)
-                            : "terms rise one by one (§5.1): " + next + " is not after " + term;
+                            : "terms rise one by one (§5.1): pre-vote for term "
+                                    + next
+                                    + " in term "
+                                    + term;
             case Message.VoteRequest(long _, long lastIndex, long lastTerm, boolean _) ->
                     ofPosition(lastIndex, lastTerm, term);
             case Message.AppendEntries append -> ofAppend(append);
@@ -88,7 +91,7 @@ final class MessageCheck {
                         : index > 0 && index <= INDEX_MAX && term > 0 && term <= messageTerm;
         return possible
                 ? null
-                : "entries have an index and a past term (§5.3): told of index "
+                : "entries have a valid index and term (§5.3): got index "
                         + index
                         + " and term "
                         + term
@@ -163,7 +166,10 @@ final class MessageCheck {
                         + log.termAt(index);
     }
 
-    /** A leader may not know yet that this node lost entries. */
+    /**
+     * Checks a heartbeat's commit index. During a repair it may be beyond the log, because the
+     * leader may not know of the loss yet.
+     */
     private @Nullable String ofCommit(long commitIndex) {
         return commitIndex <= log.lastIndex() || state.repair.isRunning()
                 ? null
@@ -187,7 +193,7 @@ final class MessageCheck {
         return state.role() instanceof Role.Leader leader && leads(term) && round > leader.round
                 ? "heartbeats are answered after they were sent (thesis §6.4): round "
                         + round
-                        + " is answered, the newest is "
+                        + " was answered, but the newest round is "
                         + leader.round
                 : null;
     }

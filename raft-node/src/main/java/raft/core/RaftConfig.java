@@ -12,8 +12,8 @@ import java.util.List;
  * @param electionTimeoutNanos minimum time without a leader before an election starts; each wait is
  *     picked at random from [this, 2 × this)
  * @param heartbeatNanos time between a leader's heartbeats; at most a third of the election timeout
- * @param leaseDriftPercent how much faster one node's clock may run than another's while leases
- *     stay safe (thesis §6.4.1); {@link #NO_LEASE} turns leases off. The same on all members
+ * @param leaseDriftPercent maximum difference in clock speed that leases tolerate (thesis §6.4.1);
+ *     {@link #NO_LEASE} turns leases off. The same on all members
  * @param seed seed of all randomness; must be a different one after each restart
  */
 public record RaftConfig(
@@ -30,7 +30,8 @@ public record RaftConfig(
      * @param appendBytesMax maximum size of the entries in one AppendEntries (a single entry may be
      *     larger)
      * @param inflightAppendsMax maximum number of unacknowledged AppendEntries per follower
-     * @param inflightBytesMax size of the entries in them at which the next one waits
+     * @param inflightBytesMax size of unacknowledged entries per follower at which the leader stops
+     *     sending
      * @param uncommittedBytesMax maximum size of uncommitted entries; further commands are refused
      *     as busy
      * @param readCountMax maximum number of waiting reads; further ones are refused as busy
@@ -105,7 +106,7 @@ public record RaftConfig(
                             + " ns");
         }
         if (leaseDriftPercent < NO_LEASE) {
-            throw new IllegalArgumentException("not a clock drift: " + leaseDriftPercent + " %");
+            throw new IllegalArgumentException("invalid clock drift: " + leaseDriftPercent + " %");
         }
     }
 

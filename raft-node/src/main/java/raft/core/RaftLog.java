@@ -8,7 +8,7 @@ import java.util.List;
  * its base, which is the last compacted entry (§7). Only the index and term of the base are kept.
  *
  * <p>This class does not know what is durable or committed. Callers of {@link #truncate} pass the
- * commit index, below which nothing may be removed.
+ * commit index, so that no committed entry is removed.
  */
 final class RaftLog {
     private final ArrayList<Entry> entries = new ArrayList<>();

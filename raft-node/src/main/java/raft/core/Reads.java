@@ -40,9 +40,9 @@ final class Reads {
                     when follower.leader != null && follower.reads.count() < readCountMax ->
                     follower.reads.add(requestId);
             case Role.Leader ignored ->
-                    state.refuse(requestId, Refusal.BUSY, "Too many reads wait.");
+                    state.refuse(requestId, Refusal.BUSY, "Too many reads are waiting.");
             case Role.Follower follower when follower.leader != null ->
-                    state.refuse(requestId, Refusal.BUSY, "Too many reads wait.");
+                    state.refuse(requestId, Refusal.BUSY, "Too many reads are waiting.");
             case Role.Follower ignored ->
                     state.emit(new Effect.Refuse(requestId, Refusal.NOT_LEADER, null));
             case Role.PreCandidate ignored ->
@@ -66,8 +66,8 @@ final class Reads {
 
     /**
      * Returns the index that must be applied before a new read is served. A new leader does not
-     * know what is committed until its first own entry is (§8), so the read waits at least for that
-     * entry.
+     * know what is committed until its own first entry is committed (§8), so the read waits at
+     * least for that entry.
      */
     private long readIndex(Role.Leader leader) {
         return Math.max(state.commitIndex(), leader.termStartIndex);
@@ -108,7 +108,7 @@ final class Reads {
         }
     }
 
-    /** Returns whether a read waits that arrived after the newest round was sent. */
+    /** Returns whether a waiting read arrived after the newest round was sent. */
     static boolean hasReadWithoutRound(Role.Leader leader) {
         return !leader.reads.isEmpty() && leader.reads.getLast().round() == 0;
     }

@@ -56,7 +56,7 @@ final class Reconfiguration {
             }
             String objection = membership.objection(change);
             if (objection == null && !keepsQuorum(leader, after(change))) {
-                objection = "Too few of the remaining voters answer to decide anything.";
+                objection = "After this change, no majority of the voters would be reachable.";
             }
             if (objection != null) {
                 state.refuse(requestId, Refusal.NOT_POSSIBLE_NOW, objection);
@@ -70,8 +70,8 @@ final class Reconfiguration {
     }
 
     /**
-     * Gives up on a learner that catches up if the change removes it. Otherwise nobody could remove
-     * a dead learner until its time is up.
+     * Cancels the running promotion if the change removes its learner, and returns whether it did.
+     * Otherwise an operator could not remove a dead learner until the promotion times out.
      */
     private boolean endsCatchUp(Role.Leader leader, Role.CatchUp catchUp, Change change) {
         boolean ends = change.equals(new Change.Remove(catchUp.learner()));
@@ -139,7 +139,7 @@ final class Reconfiguration {
         state.refuse(
                 catchUp.requestId(),
                 Refusal.NOT_POSSIBLE_NOW,
-                catchUp.learner() + " does not catch up; it stays a learner.");
+                catchUp.learner() + " did not catch up; it stays a learner.");
     }
 
     /** Gives up on a learner whose catch-up round takes too long. */

@@ -31,7 +31,7 @@ public record Recovered(
             throw new IllegalArgumentException(
                     "a snapshot up to index "
                             + snapshotIndex
-                            + " does not go with a log from "
+                            + " does not match a log from "
                             + baseIndex
                             + " to "
                             + (baseIndex + entries.size()));

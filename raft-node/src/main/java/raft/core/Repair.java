@@ -3,7 +3,7 @@ package raft.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this node lost entries that it had acknowledged, and what it waits for.
+ * Tracks the repair of a node that lost entries that it had acknowledged.
  *
  * <p>A leader may have counted on those entries. So until the node has them back, it does not vote,
  * does not start an election, and its log does not count towards a commit. It tells the leader with
@@ -30,7 +30,7 @@ final class Repair {
         return target;
     }
 
-    /** Ends the repair if a log that ends at {@code durable} is good enough. */
+    /** Ends the repair if the durable log has reached the target. */
     void logIsDurable(LogEnd durable) {
         if (target != null && durable.compareTo(target) >= 0) {
             target = null;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * {@link Compaction} decides what to do with them.
  */
 final class Snapshots {
-    /** By index. */
+    /** Snapshots on the disk, by index. */
     private final TreeMap<Long, Snapshot> onDisk = new TreeMap<>();
 
     /** Index of the snapshot being taken; 0 if there is none. */

@@ -71,8 +71,8 @@ final class Space {
     }
 
     /**
-     * Returns whether a majority has space. If any disk is known to be full, nodes that do not
-     * answer count as full. Otherwise they count as having space.
+     * Returns whether a majority has space. Nodes that do not answer count as full, but only if
+     * some disk is known to be full.
      */
     private boolean majorityHasSpace(State state, Role.Leader leader) {
         boolean anyFull =

@@ -58,9 +58,9 @@ final class State {
         this.log = new RaftLog(recovered.baseIndex(), recovered.baseTerm(), recovered.entries());
         if (log.lastTerm() > hardState.term()) {
             throw new IllegalStateException(
-                    "no entry of a later term (§5.1): recovered one of term "
+                    "no entry of a later term (§5.1): the recovered log ends in term "
                             + log.lastTerm()
-                            + " but only term "
+                            + ", but the saved term is "
                             + hardState.term());
         }
         this.snapshots = new Snapshots(recovered.snapshot());

@@ -33,8 +33,7 @@ public sealed interface Applied {
                     new Reply.Refused(reason, null, message);
             case Forgotten() ->
                     new Reply.Unknown(
-                            "This was answered before, and its answer was forgotten as the client"
-                                    + " asked.");
+                            "This write is a duplicate, and the session no longer has its answer.");
         };
     }
 }

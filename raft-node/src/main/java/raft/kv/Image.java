@@ -90,7 +90,7 @@ public final class Image {
         out.flush();
     }
 
-    /** Returns the encoded state at once, which needs as much memory again. At most 2 GiB. */
+    /** Returns the whole encoded state as a copy in memory, at most 2 GiB. */
     public Bytes bytes() {
         long[] sizeBytes = {0};
         writeTo(piece -> sizeBytes[0] += piece.remaining());

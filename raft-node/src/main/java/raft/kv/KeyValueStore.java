@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * by the thread that applies entries.
  */
 public final class KeyValueStore {
-    /** Usual maximum number of sessions. */
+    /** Default maximum number of sessions. */
     public static final int SESSION_COUNT_MAX = 10_000;
 
     /** Estimated memory for the objects of one key and its item, in addition to their bytes. */

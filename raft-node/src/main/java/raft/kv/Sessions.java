@@ -119,7 +119,7 @@ final class Sessions {
         }
         Session session = sessions.get(request.session());
         if (session == null) {
-            throw new IllegalStateException("session " + request.session() + " was there just now");
+            throw new IllegalStateException("session " + request.session() + " has disappeared");
         }
         hash -= session.hash();
         answerBytes -= session.answerBytes;
@@ -133,7 +133,7 @@ final class Sessions {
     static Applied expired(long id) {
         return new Applied.Rejected(
                 Refusal.SESSION_EXPIRED,
-                "There is no session " + Long.toUnsignedString(id) + ", or not any more.");
+                "Session " + Long.toUnsignedString(id) + " has expired or never existed.");
     }
 
     /** Adds a session that was used more recently than all others. */
@@ -214,9 +214,7 @@ final class Sessions {
         private Applied tooManyAnswers() {
             return new Applied.Rejected(
                     Refusal.TOO_LARGE,
-                    "Session "
-                            + Long.toUnsignedString(id)
-                            + " keeps too many answers; say which have arrived.");
+                    "Session " + Long.toUnsignedString(id) + " has too many unconfirmed answers.");
         }
 
         void forgetBelow(long lowest) {

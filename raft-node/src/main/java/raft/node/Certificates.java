@@ -46,8 +46,8 @@ final class Certificates {
     }
 
     /**
-     * Returns whether the own certificate contains {@link #ANY_NODE}, which lets this node connect
-     * to nodes that do not know it as a member yet.
+     * Returns whether this node's certificate contains {@link #ANY_NODE}, which lets this node
+     * connect to nodes that do not know it as a member yet.
      */
     boolean isForAnyNode() {
         return credentials.ownNames().contains(ANY_NODE.name());

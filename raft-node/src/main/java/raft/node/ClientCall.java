@@ -10,7 +10,7 @@ public abstract non-sealed class ClientCall implements Input {
     private final Bytes command;
     private final long receivedNanos;
 
-    /** When the request was taken into a turn. Only {@link Stopwatch} uses this. */
+    /** When the event loop took the request. Only {@link Stopwatch} uses this. */
     long takenNanos;
 
     /**

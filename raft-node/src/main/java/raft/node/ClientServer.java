@@ -63,7 +63,7 @@ final class ClientServer implements Closeable {
     /** How long a client may stall in the middle of a request or an answer. */
     private static final int STALL_MILLIS_MAX = 30_000;
 
-    /** How long a client may stall there if others wait for the memory that it holds. */
+    /** A shorter limit for stalling, if other clients wait for the memory that this one holds. */
     private static final int STALL_MILLIS_MAX_IF_OTHERS_WAIT = 300;
 
     /** How long a client may hold memory for which others wait, even if it makes progress. */
@@ -117,7 +117,7 @@ final class ClientServer implements Closeable {
     private int roundAnswerCount;
     private long roundAnsweredNanos;
 
-    /** A request that is with the event loop. */
+    /** A request that waits for an answer from the event loop. */
     private final class WaitingCall extends ClientCall {
         private final Connection connection;
         private final long id;

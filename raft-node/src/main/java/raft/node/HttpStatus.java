@@ -26,7 +26,7 @@ import javax.net.ssl.SSLParameters;
  * <pre>
  * GET /status                    everything, one JSON object
  * GET /metrics                   metrics for Prometheus
- * GET /health                    200 while the event loop answers, else 503
+ * GET /health                    200 while the event loop answers, otherwise 503
  * GET /log?from=I&amp;count=N        entries from index I on
  * GET /trace?after=N&amp;count=M      trace lines with numbers above N, JSON Lines
  * </pre>
@@ -78,8 +78,7 @@ final class HttpStatus {
     HttpStatus(InetSocketAddress address, @Nullable Certificates certificates, Source source)
             throws IOException {
         this.source = source;
-        // The server's classes read these timeouts once. They stop slow clients from blocking
-        // connections.
+        // These timeouts keep slow clients from blocking connections. The JDK reads them only once.
         System.setProperty("sun.net.httpserver.maxReqTime", "10");
         System.setProperty("sun.net.httpserver.maxRspTime", "10");
         server =
@@ -121,7 +120,7 @@ final class HttpStatus {
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
             if (!permits.tryAcquire()) {
-                send(exchange, new Answer(503, PLAIN, "Too many requests at once.\n"));
+                send(exchange, new Answer(503, PLAIN, "Too many requests; try again later.\n"));
                 return;
             }
             try {
@@ -150,11 +149,14 @@ final class HttpStatus {
                                 new Answer(
                                         404,
                                         PLAIN,
-                                        "There are /status, /metrics, /health, /log?from=I&count=N"
-                                                + " and /trace?after=N&count=M.\n");
+                                        "Unknown path. Use /status, /metrics, /health,"
+                                                + " /log?from=I&count=N or"
+                                                + " /trace?after=N&count=M.\n");
                     };
             boolean reads = exchange.getRequestMethod().equals("GET");
-            return reads || answer.code() == 404 ? answer : new Answer(405, PLAIN, "Only GET.\n");
+            return reads || answer.code() == 404
+                    ? answer
+                    : new Answer(405, PLAIN, "Only GET requests are allowed.\n");
         } catch (BadQueryException e) {
             return new Answer(400, PLAIN, e.getMessage() + "\n");
         } catch (TimeoutException | InterruptedException e) {

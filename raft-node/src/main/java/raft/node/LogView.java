@@ -44,7 +44,7 @@ record LogView(long firstIndex, long lastIndex, long commitIndex, List<Entry> en
                     ? text
                     : text.substring(0, SUMMARY_CHARS_MAX - 1) + "…";
         } catch (ProtocolException e) {
-            return "no command of this version: " + e.getMessage();
+            return "unreadable command: " + e.getMessage();
         }
     }
 }

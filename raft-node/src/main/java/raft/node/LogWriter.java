@@ -12,9 +12,9 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Writes what Raft wants durable. All waiting writes share one fsync, and while it runs, the next
- * group collects (group commit). {@link StorageThread} runs this in production, and the simulator
- * in virtual time.
+ * Makes Raft's log writes durable. All waiting writes share one fsync. Writes that arrive during
+ * the fsync form the next group (group commit). {@link StorageThread} runs this in production, and
+ * the simulator in virtual time.
  */
 public final class LogWriter {
     private static final int GROUP_BYTES_MAX = 4 << 20;
@@ -26,7 +26,7 @@ public final class LogWriter {
     private long ticket;
     private boolean begun;
 
-    /** Learns what the writer has done. None of these methods may block. */
+    /** Receives the writer's progress. None of these methods may block. */
     public interface Outputs {
         /** Everything up to this ticket is durable. */
         void persisted(long ticket);

@@ -29,8 +29,8 @@ final class Mailbox<T> {
     /**
      * Creates a mailbox with limits, which only {@link #putPatiently} respects.
      *
-     * @param itemCountMax number of items at which it waits
-     * @param itemBytesMax total size of the items at which it waits
+     * @param itemCountMax number of items at which the mailbox is full
+     * @param itemBytesMax total size of the items at which the mailbox is full
      */
     Mailbox(int itemCountMax, long itemBytesMax) {
         this.itemCountMax = itemCountMax;

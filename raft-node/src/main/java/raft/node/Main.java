@@ -56,7 +56,7 @@ public final class Main {
         Fatal fatal =
                 (status, what, cause) -> {
                     log.error(
-                            (status == Fatal.BUG ? "stopped by a bug: " : "stopped by the disk: ")
+                            (status == Fatal.BUG ? "stopped by a bug: " : "stopped by disk error: ")
                                     + rule(cause)
                                     + "; "
                                     + what,

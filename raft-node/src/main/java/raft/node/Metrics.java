@@ -73,26 +73,34 @@ final class Metrics {
                 "gauge",
                 "1 if the store or the disk is full.",
                 space.lacking() == null ? 0 : 1);
-        value("raft_uptime_seconds", "gauge", "Since start.", status.uptimeMillis() / 1000);
-        value("raft_queued_events", "gauge", "Waiting for the loop.", status.queues().events());
-        value("raft_queued_requests", "gauge", "Not answered.", status.queues().requests());
-        value("raft_queued_writes", "gauge", "Waiting for the disk.", status.queues().writes());
+        value("raft_uptime_seconds", "gauge", "Time since start.", status.uptimeMillis() / 1000);
+        value(
+                "raft_queued_events",
+                "gauge",
+                "Inputs waiting for the event loop.",
+                status.queues().events());
+        value("raft_queued_requests", "gauge", "Unanswered requests.", status.queues().requests());
+        value(
+                "raft_queued_writes",
+                "gauge",
+                "Writes waiting for the disk.",
+                status.queues().writes());
         head("raft_peer_connected", "gauge", "1 if the link to the peer is connected.");
         for (Status.Peer peer : status.peers()) {
             peer("raft_peer_connected", peer, peer.connected() ? 1 : 0);
         }
-        head("raft_peer_queued_messages", "gauge", "Waiting for the link to the peer.");
+        head("raft_peer_queued_messages", "gauge", "Messages waiting to be sent to the peer.");
         for (Status.Peer peer : status.peers()) {
             peer("raft_peer_queued_messages", peer, peer.queuedMessages());
         }
-        head("raft_peer_rtt_seconds", "gauge", "The last ping's round trip on the link.");
+        head("raft_peer_rtt_seconds", "gauge", "Round-trip time of the last ping to the peer.");
         for (Status.Peer peer : status.peers()) {
             if (peer.rttMicros() >= 0) {
                 peer("raft_peer_rtt_seconds", peer, number(peer.rttMicros() / MICROS));
             }
         }
         progress(status, "lag_entries", "Entries that the peer lacks.", Progress::lagEntries);
-        progress(status, "lag_bytes", "Bytes of the log that it lacks.", Progress::lagBytes);
+        progress(status, "lag_bytes", "Log bytes that the peer lacks.", Progress::lagBytes);
         progress(status, "match_index", "Last entry known to match.", Progress::matchIndex);
         progress(status, "inflight", "Messages not acknowledged.", Progress::inflight);
         progress(status, "inflight_bytes", "Bytes not acknowledged.", Progress::inflightBytes);
@@ -100,12 +108,12 @@ final class Metrics {
         value(
                 "raft_snapshot_index",
                 "gauge",
-                "Of the newest snapshot; 0: none.",
+                "Index of the newest snapshot; 0 if there is none.",
                 snapshot == null ? 0 : snapshot.index());
         value(
                 "raft_snapshot_bytes",
                 "gauge",
-                "Of the newest snapshot; 0: none.",
+                "Size of the newest snapshot; 0 if there is none.",
                 snapshot == null ? 0 : snapshot.bytes());
     }
 

@@ -62,8 +62,8 @@ public final class Node implements Closeable {
     private static final int INBOX_COUNT_MAX = 8192;
 
     /**
-     * Maximum size of requests that wait for replication. It is less than what is left of a segment
-     * when the disk is found full ({@link Wal#spareWanted}), so they still fit.
+     * Maximum size of requests that wait for replication. They must still fit into the current
+     * segment when the node notices a full disk ({@link Wal#spareWanted}).
      */
     private static final long PENDING_BYTES_MAX = Wal.DEFAULT_SEGMENT_BYTES / 4 * 3;
 
@@ -71,9 +71,9 @@ public final class Node implements Closeable {
     private static final long SNAPSHOT_LOG_BYTES_MAX = 64 << 20;
 
     /**
-     * Each limit is the heap divided by its number here. The rest leaves room for a second store,
-     * which exists while a snapshot from the leader is loaded. It also leaves room for the log,
-     * which may grow to four times the size that triggers a snapshot.
+     * The store may use 1/4 of the heap; the divisors below work the same way. The rest leaves room
+     * for a second store, which exists while a snapshot from the leader is loaded. It also leaves
+     * room for the log, which may grow to four times the size that triggers a snapshot.
      */
     private static final int STORE_HEAP_SHARE = 4;
 
@@ -168,7 +168,7 @@ public final class Node implements Closeable {
             try (InputStream bytes = state.open()) {
                 store.restore(bytes, state.sizeBytes());
             } catch (UnreadableSnapshotException e) {
-                throw new IOException("the newest snapshot: " + e.getMessage(), e);
+                throw new IOException("cannot load the newest snapshot: " + e.getMessage(), e);
             }
         }
 
@@ -327,7 +327,7 @@ public final class Node implements Closeable {
     }
 
     /**
-     * Stops the node in order: every waiting client gets an answer, and all pending writes reach
+     * Stops the node gracefully: every waiting client gets an answer, and all pending writes reach
      * the disk. Idempotent.
      */
     @Override
@@ -469,8 +469,7 @@ public final class Node implements Closeable {
             log.warn(
                     "removed from the cluster, whose members are "
                             + members
-                            + ": this node keeps quiet and can be stopped; to come back it must be"
-                            + " added again");
+                            + "; you can stop this node, or add it to the cluster again");
         }
     }
 
@@ -726,12 +725,12 @@ public final class Node implements Closeable {
         return List.of(
                 byReason(
                         "votesRefused",
-                        "Requests for votes, and for pre-votes, that were refused.",
+                        "Vote and pre-vote requests that this node refused.",
                         "VOTE_REFUSED_",
                         tally),
                 byReason(
                         "stepDownsByReason",
-                        "Leaderships that this node gave up.",
+                        "Times that this node stepped down as leader.",
                         "STEP_DOWN_",
                         tally));
     }

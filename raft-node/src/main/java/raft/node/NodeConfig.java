@@ -23,10 +23,10 @@ import java.util.stream.Collectors;
  * @param httpListen where status and health are served; null to disable HTTP
  * @param tls null to disable TLS everywhere
  * @param trace file to which every transition is written; null for none
- * @param leaseDriftPercent by how much the speed of clocks may differ if leaders answer reads by
- *     lease; -1 to disable leases
- * @param snapshotLogMebibytes how much log triggers a snapshot; {@link #BY_HEAP} for 64, or less if
- *     the heap is small
+ * @param leaseDriftPercent maximum difference in clock speed that lease reads tolerate; -1 to
+ *     disable leases
+ * @param snapshotLogMebibytes size of new log entries that triggers a snapshot; {@link #BY_HEAP}
+ *     for 64, or less if the heap is small
  */
 public record NodeConfig(
         NodeId nodeId,
@@ -58,16 +58,17 @@ public record NodeConfig(
 
     static final String USAGE =
             """
-            Runs one Raft node. Each setting is an option, an environment variable, or a line
-            of the file that --config or RAFT_CONFIG names: --node-id n1, RAFT_NODE_ID=n1 or
-            "node-id = n1". An option wins over the environment, the environment over the file.
+            Run one Raft node. You can write each setting as an option (--node-id n1), as an
+            environment variable (RAFT_NODE_ID=n1) or as a line of a file (node-id = n1).
+            An option overrides the environment, and the environment overrides the file.
 
             %s
-              --print-config               prints all settings and where they came from
+              --config FILE                file with settings (default: RAFT_CONFIG)
+              --print-config               print all settings and where they came from
               recover --help               what to do after a majority was lost for good
 
-            Exit status: 0 after SIGTERM, 254 for a bad setting, 255 if the node cannot start,
-            70 if it found a bug in itself, 74 if its disk failed.
+            Exit status: 0 after SIGTERM, 254 for a bad setting, 255 if the node cannot
+            start, 70 if it found a bug in itself, 74 if its disk failed.
             """
                     .formatted(Settings.usage());
 
@@ -124,7 +125,7 @@ public record NodeConfig(
         }
     }
 
-    /** Formats the members like the setting. */
+    /** Formats the members as {@code ID=HOST:PORT,...}. */
     String membersText() {
         return members.entrySet().stream()
                 .map(member -> member.getKey() + "=" + member.getValue())
@@ -197,8 +198,7 @@ public record NodeConfig(
                             + self
                             + ": "
                             + members.keySet()
-                            + "; to add it later, set RAFT_PEER_LISTEN to the address where it"
-                            + " listens");
+                            + "; if this node will join the cluster later, set RAFT_PEER_LISTEN");
         }
         return new NodeConfig(
                 self,
@@ -246,7 +246,7 @@ public record NodeConfig(
                 if (settings.text(file) != null) {
                     // A user who sets a certificate expects it to protect something.
                     throw new BadSettingException(
-                            file + " is set but RAFT_TLS is off: set RAFT_TLS, or neither");
+                            file + " is set but RAFT_TLS is off: turn TLS on or unset " + file);
                 }
             }
             return null;
@@ -275,17 +275,15 @@ public record NodeConfig(
             int equals = part.indexOf('=');
             if (equals < 0) {
                 throw new BadSettingException(
-                        "RAFT_MEMBERS must read ID=HOST:PORT,ID=HOST:PORT,..., found '"
-                                + part
-                                + "'");
+                        "RAFT_MEMBERS must be a list of ID=HOST:PORT, but contains '" + part + "'");
             }
-            NodeId id = nodeId(part.substring(0, equals).strip(), "a name in RAFT_MEMBERS");
+            NodeId id = nodeId(part.substring(0, equals).strip(), "a node id in RAFT_MEMBERS");
             Address address = address(part.substring(equals + 1).strip(), "RAFT_MEMBERS");
             if (address.port == 0) {
-                throw new BadSettingException("RAFT_MEMBERS gives " + id + " port 0");
+                throw new BadSettingException("RAFT_MEMBERS must not use port 0 for " + id);
             }
             if (members.containsValue(address)) {
-                throw new BadSettingException("RAFT_MEMBERS gives " + address + " to two nodes");
+                throw new BadSettingException("RAFT_MEMBERS uses " + address + " for two nodes");
             }
             if (members.put(id, address) != null) {
                 throw new BadSettingException("RAFT_MEMBERS names " + id + " twice");

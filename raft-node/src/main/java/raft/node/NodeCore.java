@@ -39,9 +39,9 @@ import java.util.concurrent.TimeUnit;
  * one step, and executes the resulting effects in order. {@link EventLoop} runs it in production,
  * and the simulator runs the same code in virtual time.
  *
- * <p>Because a turn takes everything at once, batches grow with the load. All writes of a turn
- * share one fsync, all entries one message per follower, and all answers one wake-up of the client
- * thread.
+ * <p>Because a turn takes everything at once, batches grow with the load. The writes of a turn
+ * share one fsync, its entries go to each follower together, and its answers wake the client thread
+ * only once.
  */
 public final class NodeCore {
     private static final int TRANSITION_COUNT_MAX = 100;
@@ -144,7 +144,7 @@ public final class NodeCore {
         default void stepEnded(Raft raft, long nowNanos, List<Event> events) {}
     }
 
-    /** Creates a core whose times and counters nobody reads. */
+    /** Creates a core whose timings and counters are never read. */
     public NodeCore(
             Raft raft,
             KeyValueStore store,
@@ -199,9 +199,7 @@ public final class NodeCore {
         return raft.deadlineNanos();
     }
 
-    /**
-     * Returns whether the last turn has happened: the node stops, and every request is answered.
-     */
+    /** Returns whether the node has taken its last turn and answered every request. */
     public boolean isStopped() {
         return stopped;
     }
@@ -343,7 +341,7 @@ public final class NodeCore {
                             requestId,
                             new Reply.Ok(configuration(), raft.term(), raft.appliedIndex()));
             case Request.Admin admin -> {
-                log.info("a client asks: " + admin);
+                log.info("administrative request: " + admin);
                 events.add(event(requestId, admin));
             }
         }
@@ -405,7 +403,7 @@ public final class NodeCore {
             case Effect.Restore(Snapshot snapshot) -> restore(snapshot);
             case Effect.DeleteSnapshot(long index) -> outputs.deleteSnapshot(index);
             case Effect.Configured(long index, Configuration members) -> {
-                log.info("members by entry " + index + ": " + members);
+                log.info("members as of entry " + index + ": " + members);
                 outputs.configured(members);
             }
             case Effect.Truncated ignored -> counters.truncations.incrementAndGet();
@@ -428,10 +426,7 @@ public final class NodeCore {
                 received.stream()
                         .filter(one -> one.snapshot().equals(snapshot))
                         .findAny()
-                        .orElseThrow(
-                                () ->
-                                        new IllegalStateException(
-                                                "nothing was received of " + snapshot));
+                        .orElseThrow(() -> new IllegalStateException("never received " + snapshot));
         store.takeOver(loaded.state());
         observer.restored(snapshot);
         outputs.committed(snapshot.configuration());
@@ -489,7 +484,7 @@ public final class NodeCore {
                     refuse.reason() == Refusal.BUSY
                             ? "Too many entries are waiting for replication."
                             : hint == null
-                                    ? "This node is not the leader and knows of none."
+                                    ? "This node is not the leader and knows no leader."
                                     : "This node is not the leader.";
         }
         reply(refuse.requestId(), new Reply.Refused(refuse.reason(), hint, words));
@@ -497,7 +492,7 @@ public final class NodeCore {
 
     private void reply(long requestId, Reply reply) {
         if (requestId == handOverId) {
-            log.info("handing over: " + reply);
+            log.info("leadership transfer before stopping: " + reply);
             stopped = true;
             return;
         }

@@ -61,8 +61,8 @@ public final class PeerIdentities {
             for (String line : kept.lines().toList()) {
                 String[] words = line.split(" ", -1);
                 long dataId = HexFormat.fromHexDigitsToLong(words[1]);
-                // Older versions wrote neither this index nor its counterpart in the log. Use 0, as
-                // for initial members.
+                // Older versions did not write this index, here or in the log. Use 0, as for
+                // initial members.
                 long addedIndex = words.length > 2 ? Long.parseLong(words[2]) : 0;
                 known.put(new NodeId(words[0]), new Known(dataId, addedIndex));
             }
@@ -89,9 +89,10 @@ public final class PeerIdentities {
     }
 
     /**
-     * Returns whether a message may go to a peer whose promises are rejected. Only answers to that
-     * peer as a leader may. For example, a heartbeat could name a committed index that its log no
-     * longer reaches, which the peer would treat as a protocol violation.
+     * Returns whether a message may go to a peer whose promises are rejected. Only a follower's
+     * replies may, because that peer can still be the leader. Other messages could look like
+     * protocol violations to it: for example, a heartbeat could name a commit index beyond the end
+     * of its log.
      */
     public static boolean mayGoToAnyone(Message message) {
         return message instanceof Message.AppendAccepted

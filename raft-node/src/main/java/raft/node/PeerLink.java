@@ -257,7 +257,7 @@ final class PeerLink implements Peers.Link {
                 peerDataId = theirs.dataId();
                 String objection = identities.objection(peer, peerDataId);
                 if (objection != null) {
-                    log.warn("only followed where it leads: " + objection);
+                    log.warn("rejecting votes and acknowledgements: " + objection);
                 }
             }
             case Goodbye goodbye ->
@@ -398,7 +398,7 @@ final class PeerLink implements Peers.Link {
                 } else if (frame.type() != PeerCodec.RECEIVING) {
                     throw PeerCodec.decodeHandshake(frame) instanceof Goodbye goodbye
                             ? new PeerProtocolException("it refuses: " + goodbye.reason())
-                            : new PeerProtocolException("a second hello");
+                            : new PeerProtocolException("it sent a second hello");
                 }
             }
         } catch (SocketTimeoutException e) {

@@ -153,7 +153,7 @@ final class PeerServer {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             // No input from a peer may crash the node.
-            log.error("a bug in reading from " + (peer == null ? address : peer.name()), e);
+            log.error("internal error reading from " + (peer == null ? address : peer.name()), e);
         } finally {
             forget(connection, peer);
         }
@@ -170,7 +170,7 @@ final class PeerServer {
             }
         }
         if (!(PeerCodec.decodeHandshake(frame) instanceof Hello theirs)) {
-            throw new PeerProtocolException("a goodbye where a hello was expected");
+            throw new PeerProtocolException("it sent a goodbye instead of a hello");
         }
         String mismatch = Handshake.mismatch(peers.hello(), theirs, null);
         // Check the certificate before using anything else from the hello.
@@ -204,7 +204,7 @@ final class PeerServer {
     private synchronized void replaceOlder(Hello theirs, SocketChannel connection)
             throws PeerProtocolException {
         if (!peers.arrived(theirs)) {
-            throw refusal("too many nodes are connected that are not members");
+            throw refusal("too many non-members are connected");
         }
         SocketChannel older = byPeer.put(theirs.nodeId(), connection);
         if (older != null) {
@@ -259,7 +259,8 @@ final class PeerServer {
         do {
             // Messages of a leader are always accepted: the majority that elected it knows its data
             // directory. So this node follows it even before it learns that the leader was removed
-            // and added again. Only promises depend on the directories that this node remembers.
+            // and added again. The remembered directories matter only for other messages, such as
+            // votes and acknowledgements.
             boolean promises = false;
             Frame frame;
             while ((frame = in.next(Frame.BODY_BYTES_MAX)) != null) {

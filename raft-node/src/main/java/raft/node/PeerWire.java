@@ -94,7 +94,7 @@ final class PeerWire implements Closeable {
     }
 
     /**
-     * Closes only the channel, because the end of a TLS session could block if the peer does not
+     * Closes only the channel, because closing the TLS session could block if the peer does not
      * read.
      */
     @Override

@@ -190,10 +190,10 @@ public final class Peers<L extends Peers.Link> {
      * Returns why the node's promises must be rejected, or null if they count. Remembers the data
      * directory of a new node.
      *
-     * <p>A node that does not vote does not count promises, and may not learn that another node was
-     * replaced. So it accepts every data directory. Otherwise it could never be added by a leader
-     * that was replaced while it waited. A leader that removes itself counts promises until its
-     * removal is committed.
+     * <p>If this node is not a voter, it accepts every data directory: it counts no promises, and
+     * might never learn that another node was replaced. Otherwise a leader whose directory was
+     * replaced in the meantime could never add this node. A leader that removes itself counts as a
+     * voter until its removal is committed.
      */
     public @Nullable String objection(Hello theirs) throws IOException {
         boolean votes;

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * nothing without confirmation. {@link LostQuorum} decides what is written to the log.
  *
  * <p>The new cluster id keeps out nodes of the old cluster that return. The handshake refuses them,
- * and their data directories do not start under the new id. The id is written before the log. If
+ * and their data directories cannot be opened with the new id. The id is written before the log. If
  * the command is interrupted in between, the node cannot reach any other node, and the command can
  * be run again.
  */
@@ -39,17 +39,21 @@ final class RecoverCommand {
 
     static final String USAGE =
             """
-            Lets one node go on alone after a majority of the voters was lost for good. What only the
-            lost nodes held is lost. Stop the node first; see OPERATING.md before you use this.
+            Make a stopped node the only member of a new cluster, after a majority of the
+            voters was lost for good. Writes that only the lost nodes had are lost too.
+            Read OPERATING.md before you use this command.
 
-              recover --data-dir FOLDER        of the stopped node (or RAFT_DATA_DIR)
-                      --members ID=HOST:PORT   that node alone, and where others will reach it;
-                                               default: as its log says
-                      --new-cluster-id ID      default: the present one and "-r" and the new term
-                      --yes                    do it; without it the node's id must be typed
+            Usage: recover --data-dir FOLDER [OPTION...]
 
-            Ends with status 0 when done, 1 when not confirmed (nothing was changed), 254 on bad
-            usage, 255 when the data cannot be used (the node runs, the log is damaged).
+              --data-dir FOLDER        the node's data directory (default: RAFT_DATA_DIR)
+              --members ID=HOST:PORT   this node's id and peer address
+                                       (default: its current address)
+              --new-cluster-id ID      id of the new cluster (default: the current id, then
+                                       "-r" and the new term, for example store-r8)
+              --yes                    do not ask for confirmation
+
+            Exit status: 0 if done, 1 if not confirmed (nothing was changed), 254 for bad
+            usage, 255 if the data is missing, damaged or in use, or the disk failed.
             """;
 
     private final Consumer<String> out;
@@ -126,7 +130,7 @@ final class RecoverCommand {
                 confirmed = true;
             } else if (!List.of("--data-dir", "--members", "--new-cluster-id").contains(name)) {
                 throw new NodeConfig.BadSettingException(
-                        "there is no option " + name + ", see recover --help");
+                        "unknown option " + name + ", see recover --help");
             } else if (equals < 0 && i + 1 == options.size()) {
                 throw new NodeConfig.BadSettingException(name + " needs a value");
             } else {
@@ -135,7 +139,7 @@ final class RecoverCommand {
         }
         String folder = values.getOrDefault("--data-dir", environment.get("RAFT_DATA_DIR"));
         if (folder == null || folder.isEmpty()) {
-            throw new NodeConfig.BadSettingException("--data-dir is not given");
+            throw new NodeConfig.BadSettingException("--data-dir is required");
         }
         String members = values.get("--members");
         NodeId member = null;
@@ -144,8 +148,8 @@ final class RecoverCommand {
             var parsed = NodeConfig.members(members);
             if (parsed.size() != 1) {
                 throw new NodeConfig.BadSettingException(
-                        "--members must name the recovered node alone: the others are added to it"
-                                + " afterwards, each with an empty data directory");
+                        "--members must name only this node; add the others later, each with an"
+                                + " empty data directory");
             }
             member = parsed.firstKey();
             address = parsed.get(member);
@@ -172,8 +176,8 @@ final class RecoverCommand {
             describe(options, found, only, newId);
             if (!options.confirmed && !isTyped(found.self)) {
                 err.accept(
-                        "raft-node recover: not confirmed, nothing was changed; give --yes once you"
-                                + " are certain");
+                        "raft-node recover: not confirmed, nothing was changed; use --yes to"
+                                + " confirm");
                 return NOT_CONFIRMED;
             }
             try (Wal wal =
@@ -189,18 +193,17 @@ final class RecoverCommand {
                                 + Main.sentence(e));
                 return Main.CANNOT_START;
             }
+            out.accept("Done. Start the node with its old settings, but change these two:");
+            out.accept("  cluster-id = " + newId);
+            out.accept("  members = " + only.id() + "=" + only.address());
         }
-        out.accept(
-                "Done. Start it with the settings it had, but with cluster-id and members as"
-                        + " above.");
         return 0;
     }
 
     private static Found found(DataDirectory data, Recovered recovered) throws IOException {
         DataDirectory.Identity identity = data.identity();
         if (recovered.end().index() == 0) {
-            throw new IOException(
-                    "the log is empty: a node that has no data cannot give it to others");
+            throw new IOException("the log is empty, so this node has nothing to recover");
         }
         String initial = data.text(Node.MEMBERS);
         Configuration began = Node.membersOf(initial == null ? "" : initial);
@@ -217,13 +220,13 @@ final class RecoverCommand {
                 && found.members.isVoter(found.self)
                 && !found.recovered.lostEntries()) {
             throw new NodeConfig.BadSettingException(
-                    found.self + " is the only member already: it needs nobody, so just start it");
+                    found.self + " is already the only member; start it without recovery");
         }
         if (options.member != null && !options.member.equals(found.self)) {
             throw new NodeConfig.BadSettingException(
                     "--members names "
                             + options.member
-                            + ", but the data directory is that of "
+                            + ", but the data directory belongs to "
                             + found.self);
         }
         String address =
@@ -236,9 +239,9 @@ final class RecoverCommand {
                                 .orElse("");
         if (address.isEmpty()) {
             throw new NodeConfig.BadSettingException(
-                    "the log does not say where others reach "
+                    "the log has no address for "
                             + found.self
-                            + ": give --members "
+                            + "; use --members "
                             + found.self
                             + "=HOST:PORT");
         }
@@ -252,8 +255,6 @@ final class RecoverCommand {
                 options.newClusterId != null
                         ? options.newClusterId
                         : old + "-r" + LostQuorum.nextTerm(found.recovered);
-        // The default may equal the current id if an earlier run was interrupted before it wrote
-        // the log.
         if (options.newClusterId != null && id.equals(old)) {
             throw new NodeConfig.BadSettingException(
                     "--new-cluster-id must differ from the current id, so that nodes of the old"
@@ -281,22 +282,22 @@ final class RecoverCommand {
                                 : "; the log begins at index " + (recovered.baseIndex() + 1)));
         if (recovered.lostEntries()) {
             lines.add(
-                    "missing          all that followed, up to "
+                    "missing          later entries, up to "
                             + recovered.acknowledged()
-                            + ": another node may still have it");
+                            + "; another node may still have them");
         }
         lines.add(
                 "term             "
                         + recovered.hardState().term()
-                        + (vote == null ? ", no vote given" : ", voted for " + vote));
+                        + (vote == null ? ", has not voted" : ", voted for " + vote));
         lines.add(
                 "committed        "
                         + (certain == 0
-                                ? "not known from the disk; any part of the log may be"
-                                : "up to index " + certain + " for certain, by its snapshot"));
-        lines.add("members          " + found.members);
+                                ? "unknown, because there is no snapshot"
+                                : "at least up to index " + certain + " (the snapshot)"));
+        lines.add("old members      " + found.members);
         lines.add("");
-        lines.add("What would be done:");
+        lines.add("What will change:");
         lines.add(
                 "  "
                         + only.id()
@@ -307,20 +308,19 @@ final class RecoverCommand {
                         + ".");
         lines.add("  The cluster's id becomes " + newClusterId + ".");
         lines.add(
-                "  Entries "
-                        + (certain + 1)
-                        + " to "
+                "  All entries up to index "
                         + found.lastIndex()
-                        + " count as committed, also where clients were told \"unknown\".");
+                        + " count as committed, including writes");
+        lines.add("  whose clients got no answer or \"unknown\".");
         lines.add("What may be lost:");
-        lines.add("  All that was committed after index " + found.lastIndex() + " by the others.");
-        lines.add("  Compare the survivors: take the one whose last entry has the greatest term,");
-        lines.add("  among equals the greatest index.");
+        lines.add("  Committed writes that are not in this node's log. If several nodes survived,");
+        lines.add("  recover the one whose last entry has the highest term. If the terms are");
+        lines.add("  equal, choose the highest index.");
         String others = found.others();
         if (!others.isEmpty()) {
             lines.add("Afterwards:");
-            lines.add("  " + others + " must not come back with the data they have: wipe it, then");
-            lines.add("  add them as new nodes. With the old data they are refused.");
+            lines.add("  Empty the data directories of the other nodes (" + others + "), then add");
+            lines.add("  them as new members. A node that still has its old data is refused.");
         }
         lines.forEach(out);
     }
@@ -329,7 +329,7 @@ final class RecoverCommand {
         if (console == null) {
             return false;
         }
-        String typed = console.readLine("Type %s to do it: ", self);
+        String typed = console.readLine("Type %s to confirm: ", self);
         return typed != null && typed.strip().equals(self.name());
     }
 }

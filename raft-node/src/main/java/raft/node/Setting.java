@@ -9,18 +9,20 @@ import java.util.Locale;
  * ({@code RAFT_NODE_ID=n1}) and a line of a file ({@code node-id = n1}).
  */
 enum Setting {
-    NODE_ID("ID", "name of this node", ""),
-    CLUSTER_ID("ID", "must be equal on all nodes", ""),
+    NODE_ID("ID", "id of this node", ""),
+    CLUSTER_ID("ID", "id of the cluster, the same on all nodes", ""),
     MEMBERS(
             "ID=HOST:PORT,...",
-            "the cluster's first nodes and their peer addresses; any other node waits to be added",
+            "initial members and their peer addresses; a node that is not listed waits to be added",
             ""),
     PEER_LISTEN("HOST:PORT", "where other nodes connect", "this node's address in members"),
     CLIENT_LISTEN("HOST:PORT", "where clients connect", ""),
-    HTTP_LISTEN("HOST:PORT", "serves /status, /metrics, /health, /log and /trace", "none"),
-    DATA_DIR("FOLDER", "log and snapshots; only one process may use it", ""),
+    HTTP_LISTEN("HOST:PORT", "where to serve /status, /metrics, /health, /log and /trace", "none"),
+    DATA_DIR("FOLDER", "folder for the log and snapshots, used by one process only", ""),
     ELECTION_TIMEOUT_MS(
-            "N", "at least three heartbeats", "" + NodeConfig.ELECTION_TIMEOUT_MILLIS_DEFAULT),
+            "N",
+            "minimum time without a leader before an election; at least three heartbeats",
+            "" + NodeConfig.ELECTION_TIMEOUT_MILLIS_DEFAULT),
     HEARTBEAT_MS(
             "N",
             "time between two heartbeats of a leader",
@@ -29,31 +31,31 @@ enum Setting {
             "N", "maximum number of clients", "" + Limits.DEFAULT.clientConnectionCountMax()),
     CLIENT_IDLE_MS(
             "N",
-            "disconnects silent clients after this time; 0: never",
+            "time after which an idle client is disconnected; 0 for never",
             "" + Limits.DEFAULT.clientIdleMillis()),
     HANDSHAKE_MS(
             "N",
-            "disconnects clients that do not finish the handshake",
+            "time that a client has to finish the handshake",
             "" + Limits.DEFAULT.handshakeMillis()),
     STORE_MIB(
             "N",
-            "memory for keys and values; if it is full, only deletes are accepted",
+            "memory for keys and values; if it is full, writes that add data are refused",
             "a quarter of the heap"),
     TLS(
             "off|all|PARTS",
-            "PARTS are some of peers,clients,http; both sides need certificates",
+            "connections that use TLS; PARTS is one or more of peers,clients,http",
             "off"),
-    TLS_CERT("FILE", "PEM: own certificate, then its chain; its DNS name is the node id", ""),
-    TLS_KEY("FILE", "PEM: private key of the certificate, PKCS #8", ""),
-    TLS_CA("FILE", "PEM: authorities that sign the certificates of others", ""),
-    TRACE("FILE", "writes every transition as a line of JSON; -: standard output", "none"),
+    TLS_CERT("FILE", "this node's certificate and chain (PEM), with the node id as DNS name", ""),
+    TLS_KEY("FILE", "private key of the certificate (PEM, PKCS #8)", ""),
+    TLS_CA("FILE", "certificates of the trusted authorities (PEM)", ""),
+    TRACE("FILE", "file for Raft events as JSON Lines; - for standard output", "none"),
     LEASE_DRIFT_PERCENT(
             "N",
-            "leaders answer reads by lease; clocks may differ in speed by so much",
+            "enable lease reads, which are safe if clock speeds differ by at most N percent",
             "no leases"),
     SNAPSHOT_LOG_MIB(
             "N",
-            "takes a snapshot after so much log",
+            "size of new log entries that triggers a snapshot",
             "64, or a sixteenth of the heap if that is less");
 
     /** The form of its value. */
@@ -62,7 +64,7 @@ enum Setting {
     /** What it means, for {@code --help}. */
     final String help;
 
-    /** What applies if it is not set, or "" if it must be set or has no effect. */
+    /** The default value in words, or "" if there is no default. */
     final String defaultText;
 
     Setting(String form, String help, String defaultText) {

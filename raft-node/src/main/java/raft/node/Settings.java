@@ -97,7 +97,7 @@ final class Settings {
             int equals = line.indexOf('=');
             if (equals < 0) {
                 throw new BadSettingException(
-                        place + " must read NAME = VALUE, not '" + line + "'");
+                        place + " must have the form NAME = VALUE, not '" + line + "'");
             }
             String word = line.substring(0, equals).strip();
             Setting setting = named(word);

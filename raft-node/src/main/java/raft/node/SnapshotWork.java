@@ -22,8 +22,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Reads and writes snapshot files, each call at once. {@link SnapshotThread} runs it beside the
- * event loop, and the simulator in virtual time.
+ * Reads and writes snapshot files; each call blocks until it is done. {@link SnapshotThread} runs
+ * it beside the event loop, and the simulator in virtual time.
  */
 public final class SnapshotWork {
     private final SnapshotStore store;
@@ -32,7 +32,7 @@ public final class SnapshotWork {
     private final Counters counters;
     private final Log log;
 
-    /** Creates the work of a node whose counters nobody reads. */
+    /** Creates an instance whose counters are never read. */
     public SnapshotWork(
             SnapshotStore store, Consumer<Input> inbox, BiConsumer<NodeId, Message> send, Log log) {
         this(store, inbox, send, new Counters(), log);

@@ -84,7 +84,7 @@ public record Status(
      * @param diskFull whether the disk has no space for another log segment or a snapshot
      */
     public record Space(long storeBytes, long storeBytesMax, boolean diskFull) {
-        /** Returns what is full, or null if any value still fits. */
+        /** Returns what is full, or null if a value of the maximum size still fits. */
         @Nullable String lacking() {
             if (diskFull) {
                 return "the disk is full";

@@ -14,8 +14,8 @@ final class Timings {
     final Histogram queue = new Histogram();
 
     /**
-     * From there until the entry is handed to the disk and the links. This is the time of the
-     * algorithm.
+     * From there until the entry is handed to the disk and the links. The Raft algorithm runs in
+     * this time.
      */
     final Histogram append = new Histogram();
 
@@ -59,14 +59,14 @@ final class Timings {
 
     List<Named> all() {
         return List.of(
-                new Named("queue", "nanos", "Socket to event loop.", queue),
-                new Named("append", "nanos", "Event loop to disk and links, of writes.", append),
-                new Named("quorum", "nanos", "Disk and links to commit, of writes.", quorum),
-                new Named("commit", "nanos", "Event loop to commit, of writes.", commit),
-                new Named("apply", "nanos", "Commit to answer, of writes.", apply),
-                new Named("reply", "nanos", "Answer to socket.", reply),
-                new Named("read", "nanos", "Socket to answer, of reads.", read),
-                new Named("durable", "nanos", "Append to durable on this node.", durable),
+                new Named("queue", "nanos", "Time from socket to event loop.", queue),
+                new Named("append", "nanos", "Time to hand a write to disk and peers.", append),
+                new Named("quorum", "nanos", "Time that a write waits for a majority.", quorum),
+                new Named("commit", "nanos", "Time from event loop to commit.", commit),
+                new Named("apply", "nanos", "Time from commit to answer.", apply),
+                new Named("reply", "nanos", "Time from answer to socket.", reply),
+                new Named("read", "nanos", "Time from receiving a read to its answer.", read),
+                new Named("durable", "nanos", "Time until entries are durable here.", durable),
                 new Named("fsync", "nanos", "One write and fsync of the log.", fsync),
                 new Named("turn", "inputs", "Inputs taken by one turn of the loop.", turnInputs),
                 new Named("fsync", "entries", "Entries of one fsync.", fsyncEntries),

@@ -201,8 +201,8 @@ public final class PeerCodec {
         int type =
                 switch (handshake) {
                     case Hello hello -> {
-                        // The version must always come first, so that nodes of any two versions can
-                        // tell each other apart.
+                        // The version must always come first, so that every node can read another
+                        // node's version.
                         out.putInt(hello.version());
                         putText(out, hello.clusterId());
                         putText(out, hello.nodeId().name());
@@ -354,7 +354,7 @@ public final class PeerCodec {
     private static boolean flag(ByteBuffer in) throws PeerProtocolException {
         byte value = in.get();
         if (value != 0 && value != 1) {
-            throw new PeerProtocolException("neither true nor false: " + value);
+            throw new PeerProtocolException("a boolean must be 0 or 1, not " + value);
         }
         return value == 1;
     }
@@ -379,7 +379,7 @@ public final class PeerCodec {
         return new NodeId(text(in));
     }
 
-    /** Reads a cluster's name, for which the same rule applies as for a node's. */
+    /** Reads a cluster id, which has the same format as a node id. */
     private static String name(ByteBuffer in) {
         return nodeId(in).name();
     }

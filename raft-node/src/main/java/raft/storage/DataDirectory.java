@@ -106,7 +106,7 @@ public final class DataDirectory implements Closeable {
         throw new IOException("the file " + IDENTITY + " is damaged");
     }
 
-    /** Gives the directory to another node, durably. */
+    /** Durably changes the cluster and node that the directory belongs to. */
     public void identity(Identity next) throws IOException {
         putText(IDENTITY, next.text());
     }
@@ -170,9 +170,9 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Refuses a directory that has lost its log. The data id is written after the log's first
-     * start. If the id exists, but neither log nor mark, the node has forgotten its votes. It must
-     * not start as if it were new.
+     * Refuses a directory that has lost its log. The data id is written after the log was first
+     * created. If the id exists, but neither log nor mark, the node has forgotten its votes. It
+     * must not start as if it were new.
      */
     private static void checkLogIsThere(Disk disk, Path folder) throws IOException {
         List<String> names = disk.list();

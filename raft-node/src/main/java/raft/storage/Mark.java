@@ -17,14 +17,14 @@ import java.util.zip.CRC32C;
  * A small file beside the log that says how far the log was durable: the last entry, and a second
  * copy of the term and the vote.
  *
- * <p>The log alone cannot tell a write that a crash cut short from an acknowledged one that was
- * damaged later. With the mark it can: entries up to the mark were durable and may have been
+ * <p>From the log alone, a write that a crash cut short looks like an acknowledged one that was
+ * damaged later. The mark tells them apart: entries up to the mark were durable and may have been
  * acknowledged, so if one is missing, it was lost. Later entries were never acknowledged.
  *
  * <p>The mark is written after each sync of the log, so it never claims too much. A new term or
  * vote is synced at once. A new last entry stays in the page cache until {@link #sync}, which a
- * thread calls ten times a second, because a second sync for each write would halve the throughput.
- * So the mark may be slightly behind after a power loss, but not after a process crash.
+ * thread calls up to ten times a second, because a second sync for each write would halve the
+ * throughput. So the mark may be slightly behind after a power loss, but not after a process crash.
  *
  * <p>Two slots are written in turn, each within one sector, so a torn write leaves the other one.
  *
@@ -55,7 +55,7 @@ final class Mark implements Closeable {
             return new Promised(newer(hardState, other.hardState), end.max(other.end));
         }
 
-        /** Returns the newer of two states. Within a term, the vote comes last. */
+        /** Returns the newer of two states. Within a term, the state with a vote is newer. */
         private static HardState newer(HardState one, HardState other) {
             boolean otherIsNewer =
                     other.term() > one.term()
@@ -158,7 +158,7 @@ final class Mark implements Closeable {
                         ? new byte[0]
                         : votedFor.name().getBytes(StandardCharsets.US_ASCII);
         if (vote.length > VOTE_BYTES_MAX) {
-            throw new IllegalArgumentException("too long for a node's name: " + votedFor);
+            throw new IllegalArgumentException("node id is too long: " + votedFor);
         }
         slot.clear();
         slot.putLong(0, MAGIC).putLong(8, number);

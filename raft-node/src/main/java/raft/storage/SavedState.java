@@ -28,7 +28,7 @@ public final class SavedState {
         return endBytes - beginBytes;
     }
 
-    /** Opens the state from its beginning. Fails if the file was renamed after it was loaded. */
+    /** Returns a new stream over the state. Reading fails if the file has been renamed. */
     public InputStream open() {
         return new Pieces();
     }

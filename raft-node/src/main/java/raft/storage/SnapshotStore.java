@@ -279,7 +279,7 @@ public final class SnapshotStore {
             }
             disk.syncDirectory();
         } catch (IOException e) {
-            throw new DiskFailedException("cannot name a snapshot", e);
+            throw new DiskFailedException("cannot rename a snapshot file", e);
         }
     }
 

@@ -125,7 +125,7 @@ public final class Wal implements Closeable {
      */
     public static Opened open(Disk disk, int segmentBytes, LongSupplier salts) throws IOException {
         if (segmentBytes < 4096 || segmentBytes % 8 != 0) {
-            throw new IllegalArgumentException("not a segment size: " + segmentBytes);
+            throw new IllegalArgumentException("invalid segment size: " + segmentBytes);
         }
         Found found = Found.in(disk);
         WalRecovery.Tail tail = found.tail;
@@ -207,7 +207,7 @@ public final class Wal implements Closeable {
                         tail.file(),
                         tail.offsetBytes(),
                         "end of the log",
-                        "damaged, and so is the file " + Mark.FILE + " that says what is missing");
+                        "damaged, and the file '" + Mark.FILE + "' is damaged or missing too");
             }
             Promised promised = recovery.promised().max(marked == null ? Promised.NOTHING : marked);
             return new Found(
@@ -305,8 +305,7 @@ public final class Wal implements Closeable {
      */
     public void append(List<LogWrite> writes) {
         if (batchSealed) {
-            throw new IllegalStateException(
-                    "the log is appended to before its last sync succeeded");
+            throw new IllegalStateException("cannot append until the last sync has succeeded");
         }
         for (LogWrite write : writes) {
             switch (write) {
@@ -467,7 +466,7 @@ public final class Wal implements Closeable {
         try {
             mark.sync();
         } catch (IOException e) {
-            throw new DiskFailedException("cannot write how far the log is durable", e);
+            throw new DiskFailedException("cannot sync the file " + Mark.FILE, e);
         }
     }
 

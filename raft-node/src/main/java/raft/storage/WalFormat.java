@@ -211,8 +211,8 @@ public final class WalFormat {
     }
 
     /**
-     * Whitens the payloads and sets the checksums of all records between 0 and the limit. The salt
-     * is that of their segment.
+     * XORs the payloads with their segment's salt and sets the checksums, for all records between 0
+     * and the limit.
      */
     static void seal(ByteBuffer records, long salt) {
         for (int at = 0; at < records.limit(); ) {

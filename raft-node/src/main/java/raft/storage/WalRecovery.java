@@ -114,7 +114,7 @@ final class WalRecovery {
             while ((sizeBytes = WalFormat.validRecordBytes(bytes, offset, header.salt())) >= 0) {
                 long sequence = WalFormat.sequence(bytes, offset);
                 if (sequence != nextSequence) {
-                    throw corrupt(offset, "has sequence " + sequence);
+                    throw corrupt(offset, "has the wrong sequence number " + sequence);
                 }
                 replay(bytes, offset, header.salt());
                 if (WalFormat.batchFirstSequence(bytes, offset) == sequence) {
@@ -217,7 +217,7 @@ final class WalRecovery {
                             SnapshotFormat.fileName(snapshotIndex),
                             0,
                             "snapshot",
-                            "there is no log beside it");
+                            "the log is missing");
         }
         String first = segments.getFirst().file;
         if (heldFrom != baseIndex) {
@@ -299,11 +299,14 @@ final class WalRecovery {
             // A segment gets its name only after its header is durable, so a crash cannot explain
             // this.
             throw new CorruptLogException(
-                    file, 0, "segment header", "damaged or of another format");
+                    file, 0, "segment header", "damaged or in an unknown format");
         }
         if (!file.equals(WalFormat.segmentName(header.firstSequence()))) {
             throw new CorruptLogException(
-                    file, 0, "segment header", "names first record " + header.firstSequence());
+                    file,
+                    0,
+                    "segment header",
+                    "its first record, " + header.firstSequence() + ", does not match the name");
         }
         if (tail == null) {
             beginWith(header);
@@ -345,7 +348,7 @@ final class WalRecovery {
                     file,
                     0,
                     "segment header",
-                    "says that " + header.before() + " came before, but it was " + read);
+                    "expects " + header.before() + ", but earlier segments give " + read);
         }
     }
 
@@ -391,7 +394,7 @@ final class WalRecovery {
             throw new IllegalArgumentException(
                     "truncation from "
                             + fromIndex
-                            + ", the log goes from "
+                            + ", but the log goes from "
                             + (baseIndex + 1)
                             + " to "
                             + lastIndex());
@@ -408,9 +411,9 @@ final class WalRecovery {
         long index = start.index();
         if (index < baseIndex || (start.keepsSuffix() && index > lastIndex())) {
             throw new IllegalArgumentException(
-                    "a start after "
+                    "start record after index "
                             + index
-                            + ", the log goes from "
+                            + ", but the log goes from "
                             + (baseIndex + 1)
                             + " to "
                             + lastIndex());
@@ -422,11 +425,11 @@ final class WalRecovery {
             Entry last = entries.get((int) (index - heldFrom - 1));
             if (last.term() != start.term()) {
                 throw new IllegalArgumentException(
-                        "a start after entry "
+                        "start record after entry "
                                 + index
                                 + " of term "
                                 + start.term()
-                                + ", which has term "
+                                + ", but that entry has term "
                                 + last.term());
             }
             entries.subList(0, (int) (index - heldFrom)).clear();

@@ -21,7 +21,7 @@ class ClientCodecTest {
     private static final Bytes KEY = Bytes.ofText("k");
 
     @Test
-    void whatIsEncodedDecodesToTheSame() throws ProtocolException {
+    void requestsAndRepliesSurviveARoundTrip() throws ProtocolException {
         Random random = new Random(1);
         for (int i = 0; i < 2000; i++) {
             Request request = randomRequest(random);
@@ -102,12 +102,12 @@ class ClientCodecTest {
                 id + "01 03 0001 78",
                 7,
                 Refusal.UNSUPPORTED,
-                "This server does not know the flags 3 there.");
+                "This operation does not support the flags 3.");
         assertRefused(
                 id + "02 01 0001 78",
                 7,
                 Refusal.UNSUPPORTED,
-                "This server does not know the flags 1 there.");
+                "This operation does not support the flags 1.");
         assertRefused(
                 id + "02 24 0001 78",
                 7,
@@ -143,7 +143,7 @@ class ClientCodecTest {
                 id + "03 00 0001 78 02",
                 7,
                 Refusal.INVALID,
-                "Whether a value is expected is 0 or 1, not 2.");
+                "Expected 0 or 1 for the field 'present', not 2.");
     }
 
     @Test
@@ -164,13 +164,12 @@ class ClientCodecTest {
                 id + "0210" + session + "0000000000000002 0000000000000003",
                 7,
                 Refusal.INVALID,
-                "Sequence numbers begin at 1 and none is below the lowest open one, not 2 with 3.");
+                "Expected 1 <= lowest open <= sequence, but got sequence 2 and lowest open 3.");
         assertRefused(
                 id + "0210" + session + "ffffffffffffffff 0000000000000001",
                 7,
                 Refusal.INVALID,
-                "Sequence numbers begin at 1 and none is below the lowest open one, not -1 with"
-                        + " 1.");
+                "Expected 1 <= lowest open <= sequence, but got sequence -1 and lowest open 1.");
         assertRefused(
                 id + "20 00 0000 0000 000003e9",
                 7,
@@ -185,7 +184,7 @@ class ClientCodecTest {
     }
 
     @Test
-    void countsThatLieCostNothing() {
+    void countsLargerThanTheFrameAreRefused() {
         String ok = "0000000000000007 00 0000000000000001 0000000000000001";
         for (String result : List.of("06 7fffffff", "08 00 7fffffff", "09 00", "06 ffffffff")) {
             assertThatThrownBy(() -> ClientCodec.decodeAnswer(hex(ok + result)))
@@ -224,7 +223,7 @@ class ClientCodecTest {
     }
 
     @Test
-    void whateverTheBytesDecodersReturnOrThrowProtocolException() throws ProtocolException {
+    void decodersThrowOnlyProtocolException() throws ProtocolException {
         long seed = 20261123;
         Random random = new Random(seed);
         int decoded = 0;

@@ -118,7 +118,7 @@ class ClientConnectionTest {
     }
 
     @Test
-    void deadlineEndsALargeCallThatNobodyReads() throws Exception {
+    void deadlineEndsALargeCallThatTheServerDoesNotRead() throws Exception {
         CountDownLatch over = new CountDownLatch(1);
         opened.add(over::countDown);
         int port =

@@ -71,7 +71,7 @@ class FrameBufferTest {
     }
 
     @Test
-    void memoryFollowsWhatArrivedNotWhatWasAnnounced() throws ProtocolException {
+    void bufferGrowsWithReceivedBytesNotWithTheAnnouncedLength() throws ProtocolException {
         FrameBuffer buffer = new FrameBuffer();
         buffer.space().putInt(Limits.FRAME_BYTES_MAX);
         assertThat(buffer.next(Limits.FRAME_BYTES_MAX)).isNull();
@@ -85,6 +85,6 @@ class FrameBufferTest {
             ByteBuffer frame = buffer.next(Limits.FRAME_BYTES_MAX);
             assertThat(frame == null).isEqualTo(arrived < 4 + Limits.FRAME_BYTES_MAX);
         }
-        assertThat(buffer.space().capacity()).as("given back").isEqualTo(8192);
+        assertThat(buffer.space().capacity()).as("the buffer shrinks again").isEqualTo(8192);
     }
 }

@@ -48,7 +48,7 @@ class PipelinedClientTest {
         }
     }
 
-    /** Frames are larger than the send buffer, and the server reads slowly. */
+    /** Most frames are larger than the send buffer. */
     @Test
     void requestsOfAnySizeArriveWholeAndInOrder() throws Exception {
         int count = 20;
@@ -78,7 +78,7 @@ class PipelinedClientTest {
     }
 
     @Test
-    void whatWaitsWhenTheConnectionEndsMayHaveBeenReceived() throws Exception {
+    void pendingCallMayHaveBeenReceivedWhenTheConnectionEnds() throws Exception {
         try (ServerSocket server = serve((in, out) -> readCall(in));
                 PipelinedClient client = new PipelinedClient()) {
             var connection = connect(client, server);
@@ -90,7 +90,7 @@ class PipelinedClientTest {
     }
 
     @Test
-    void closingFailsWhatWaitsAndWhatComesLater() throws Exception {
+    void closeFailsPendingAndLaterCalls() throws Exception {
         PipelinedClient client = new PipelinedClient();
         try (ServerSocket server = serve((in, out) -> in.readAllBytes())) {
             var connection = connect(client, server);
@@ -103,7 +103,7 @@ class PipelinedClientTest {
     }
 
     @Test
-    void anAnswerNobodyAskedForEndsTheConnection() throws Exception {
+    void anAnswerWithAnUnknownIdEndsTheConnection() throws Exception {
         try (ServerSocket server =
                         serve(
                                 (in, out) -> {

@@ -44,7 +44,7 @@ final class ClusterScenarioTest {
     }
 
     @Test
-    void leaderCutOffFromEverybodyStepsDownAndGivesUpItsCommands() {
+    void isolatedLeaderStepsDownAndGivesUpItsCommands() {
         TestCluster cluster = new TestCluster(5, 3);
         NodeId old = cluster.awaitSettledLeader();
         cluster.cut = (from, to) -> from.equals(old) || to.equals(old);
@@ -92,7 +92,7 @@ final class ClusterScenarioTest {
     }
 
     @Test
-    void leaderThatNobodyHearsIsReplacedAlthoughItHearsEverybody() {
+    void leaderThatCanOnlyReceiveIsReplaced() {
         TestCluster cluster = new TestCluster(5, 6);
         NodeId mute = cluster.awaitSettledLeader();
         cluster.cut = (from, to) -> from.equals(mute);
@@ -212,10 +212,10 @@ final class ClusterScenarioTest {
                         .collect(Collectors.toSet());
         assertThat(cluster.confirmed).as("confirmed, seed %d", seed).hasSizeGreaterThan(10);
         assertThat(committed)
-                .as("seed %d: what was refused must never be applied", seed)
+                .as("seed %d: refused commands are never applied", seed)
                 .doesNotContainAnyElementsOf(cluster.refused.stream().map(commands::get).toList());
         assertThat(committed)
-                .as("seed %d: what was confirmed stays", seed)
+                .as("seed %d: confirmed commands stay committed", seed)
                 .containsAll(
                         cluster.confirmed.stream()
                                 .filter(commands::containsKey)

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The rules of Figure 2, in the order of the paper, on one node of three. Rules that only the
- * sections contain are in {@link RaftStepTest} (§5, §8, thesis §6, §9.6, §10.2) and {@link
- * MembershipTest} (§7, thesis §3.10, §4, §6.4).
+ * The rules of Figure 2, in the order of the paper, on one node of three. Rules from the text of
+ * the paper and the thesis are tested in {@link RaftStepTest} (§5, §8, thesis §6, §9.6, §10.2) and
+ * {@link MembershipTest} (§7, thesis §3.10, §4, §6.4).
  */
 final class Figure2Test {
     private static final NodeId N1 = new NodeId("n1");
@@ -123,7 +123,7 @@ final class Figure2Test {
         }
 
         @Test
-        void nextIndexStartsBehindTheLeadersLogAndMatchIndexAtZero() {
+        void nextIndexStartsAfterTheLeadersLogAndMatchIndexAtZero() {
             Raft raft = node(2, 1, 2);
             leader(raft);
             assertThat(raft.peerViews())
@@ -223,7 +223,7 @@ final class Figure2Test {
         }
 
         @Test
-        void followersRespondAndStandAfterATimeoutWithoutALeader() {
+        void followersRespondAndStartAnElectionAfterATimeout() {
             Raft raft = node(1);
             assertThat(sent(receive(raft, N2, new Message.Heartbeat(1, 0, 1))))
                     .containsExactly(new Message.HeartbeatReply(1, 1));

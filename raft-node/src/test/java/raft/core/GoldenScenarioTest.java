@@ -35,7 +35,7 @@ final class GoldenScenarioTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void everyTranscriptIsWhatTheNodesDo(String name) throws IOException {
+    void nodesBehaveAsTheTranscriptSays(String name) throws IOException {
         Path file = FOLDER.resolve(name);
         List<String> recorded = Files.readAllLines(file);
         List<String> replayed = replay(name, recorded);

@@ -253,7 +253,7 @@ final class GoldenWorld {
                     feed(to, new Event.Receive(envelope.from, envelope.message));
                 }
                 if (++delivered > DELIVERIES_MAX) {
-                    throw new IllegalStateException("the nodes never rest");
+                    throw new IllegalStateException("the nodes never stop sending messages");
                 }
             }
             round = args.isEmpty() ? List.copyOf(network) : List.of();

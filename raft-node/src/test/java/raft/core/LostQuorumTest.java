@@ -94,7 +94,7 @@ final class LostQuorumTest {
     }
 
     @Test
-    void aSnapshotAloneIsEnoughToGoOnFrom() {
+    void aSnapshotWithoutALogIsEnoughToRecover() {
         Snapshot snapshot = new Snapshot(9, 4, 100, 0, FOUNDERS);
         Recovered found = new Recovered(new LogWrite.HardState(4, null), snapshot, 9, 4, List.of());
         Raft raft = elected(after(found, LostQuorum.writes(found, ALONE)));
@@ -103,7 +103,7 @@ final class LostQuorumTest {
     }
 
     @Test
-    void whoIsAddedLaterAcceptsItFromTheLog() {
+    void nodeThatIsAddedLaterAcceptsTheRecoveryEntry() {
         RaftConfig waiting = RaftConfig.defaults(N4, List.of(), 7);
         Raft raft = new Raft(waiting, Recovered.EMPTY, 0);
         List<Entry> entries =
@@ -115,7 +115,7 @@ final class LostQuorumTest {
     }
 
     @Test
-    void anOrdinaryEntryThatChangesSoMuchIsStillAViolation() {
+    void theSameChangeInAnOrdinaryEntryIsAViolation() {
         RaftConfig waiting = RaftConfig.defaults(N4, List.of(), 7);
         Raft raft = new Raft(waiting, Recovered.EMPTY, 0);
         List<Entry> entries =

@@ -93,7 +93,7 @@ final class MembershipTest {
     @Nested
     class Thesis4_1_OneServerAtATime {
         @Test
-        void configurationIsInForceAsSoonAsItIsAppended() {
+        void configurationIsActiveAsSoonAsItIsAppended() {
             Raft raft = settledLeader();
             List<Effect> effects = step(raft, change(1, new Change.AddLearner(N4, "h:4")));
             assertThat(raft.configuration().learners()).containsExactly(N4);
@@ -157,7 +157,7 @@ final class MembershipTest {
         }
 
         @Test
-        void voterWhoseLossWouldLeaveNoMajorityThatAnswersStays() {
+        void removalThatLeavesNoResponsiveMajorityIsRefused() {
             Raft raft = settledLeader();
             // Only n2 has answered lately. Without it, n1 would need n3, which is silent.
             for (int i = 0; i < 30; i++) {
@@ -242,7 +242,7 @@ final class MembershipTest {
         }
 
         @Test
-        void nodeThatWaitsToBeAddedNeitherStandsNorVotes() {
+        void nodeThatWaitsToBeAddedNeitherStartsElectionsNorVotes() {
             config = RaftConfig.defaults(N4, List.of(), 7);
             Raft raft = new Raft(config, Recovered.EMPTY, 0);
             nowNanos = raft.deadlineNanos();
@@ -256,7 +256,7 @@ final class MembershipTest {
     @Nested
     class Thesis3_10_Transfer {
         @Test
-        void targetIsToldToStandOnceItHasEverything() {
+        void targetGetsTimeoutNowOnceItHasCaughtUp() {
             Raft raft = settledLeader();
             step(raft, new Event.Propose(1, Bytes.EMPTY));
             List<Effect> effects = step(raft, new Event.TransferLeadership(2, N3));
@@ -266,7 +266,7 @@ final class MembershipTest {
             effects = receive(raft, N3, new Message.AppendAccepted(1, 2));
             assertThat(sentTo(N3, effects)).contains(new Message.TimeoutNow(1));
             receive(raft, N3, new Message.VoteRequest(2, 2, 1, true));
-            assertThat(synced(raft)).as("nobody has won yet").doesNotContain(new Effect.Done(2));
+            assertThat(synced(raft)).as("no winner yet").doesNotContain(new Effect.Done(2));
             assertThat(receive(raft, N3, new Message.Heartbeat(2, 0, 1)))
                     .contains(new Effect.Done(2));
         }
@@ -280,7 +280,7 @@ final class MembershipTest {
         }
 
         @Test
-        void transferToAnyNodeIsDoneWhoeverLeads() {
+        void transferToAnyNodeIsDoneWhenAnotherNodeLeads() {
             Raft raft = settledLeader();
             receive(raft, N3, new Message.AppendAccepted(1, 1));
             step(raft, new Event.TransferLeadership(2, null));
@@ -289,7 +289,7 @@ final class MembershipTest {
         }
 
         @Test
-        void transferEndsWithoutAResultWhenTheTargetWasAskedAndNobodyIsHeard() {
+        void transferIsUnknownIfNoLeaderAppearsAfterTimeoutNow() {
             Raft raft = settledLeader();
             receive(raft, N3, new Message.AppendAccepted(1, 1));
             assertThat(sentTo(N3, step(raft, new Event.TransferLeadership(2, N3))))
@@ -302,7 +302,7 @@ final class MembershipTest {
         }
 
         @Test
-        void transferThatDoesNotComeAboutEndsAndTheLeaderTakesCommandsAgain() {
+        void transferTimesOutAndTheLeaderAcceptsCommandsAgain() {
             Raft raft = settledLeader();
             step(raft, new Event.TransferLeadership(2, N3));
             nowNanos += config.electionTimeoutNanos();
@@ -313,7 +313,7 @@ final class MembershipTest {
         }
 
         @Test
-        void followersVoteForWhomTheLeaderHandsOverToAlthoughTheyHearOfIt() {
+        void followerWithALiveLeaderVotesOnlyForTheTransferTarget() {
             Raft raft = new Raft(config, Recovered.EMPTY, 0);
             receive(raft, N2, new Message.Heartbeat(1, 0, 1));
             receive(raft, N3, new Message.VoteRequest(2, 0, 0));
@@ -323,7 +323,7 @@ final class MembershipTest {
         }
 
         @Test
-        void onlyTheOwnLeaderCanMakeAFollowerStand() {
+        void followerObeysTimeoutNowOnlyFromItsLeader() {
             Raft raft = new Raft(config, Recovered.EMPTY, 0);
             receive(raft, N2, new Message.Heartbeat(1, 0, 1));
             receive(raft, N3, new Message.TimeoutNow(1));
@@ -336,7 +336,7 @@ final class MembershipTest {
     @Nested
     class Thesis6_4_Reads {
         @Test
-        void followerServesAReadOnceItHasAppliedWhatItsLeaderNamed() {
+        void followerServesAReadOnceItHasAppliedTheReadIndex() {
             Raft raft = new Raft(config, Recovered.EMPTY, 0);
             receive(raft, N2, new Message.Heartbeat(1, 0, 1));
             synced(raft);
@@ -344,7 +344,7 @@ final class MembershipTest {
             Message.ReadIndexRequest asked =
                     (Message.ReadIndexRequest) sentTo(N2, effects).getFirst();
             assertThat(receive(raft, N2, new Message.ReadIndexReply(1, asked.token() + 1, 0)))
-                    .as("another's token")
+                    .as("a reply with the wrong token")
                     .isEmpty();
             assertThat(receive(raft, N2, new Message.ReadIndexReply(1, asked.token(), 1)))
                     .as("not applied yet")
@@ -365,7 +365,7 @@ final class MembershipTest {
         }
 
         @Test
-        void leaseServesAtOnceUntilItEndsAndNeverAfterAHandOver() {
+        void leaseServesReadsAtOnceUntilItExpires() {
             config = config.withLease(10);
             Raft raft = settledLeader();
             Effect served = new Effect.ServeRead(1, 1);
@@ -378,7 +378,7 @@ final class MembershipTest {
         }
 
         @Test
-        void whoMayHavePromisedALeaseDoesNotStandForAnOperator() {
+        void requestedElectionIsRefusedWhileALeaseMayBeValid() {
             config = config.withLease(10);
             Raft raft = new Raft(config, Recovered.EMPTY, 0);
             receive(raft, N2, new Message.Heartbeat(1, 0, 1));
@@ -454,7 +454,7 @@ final class MembershipTest {
         }
 
         @Test
-        void piecesAreTakenInOrderAndEachOnce() {
+        void chunksAreStoredInOrderAndOnlyOnce() {
             Raft raft = follower();
             List<Effect> effects = receive(raft, N2, piece(0, 60));
             assertThat(effects).anyMatch(Effect.KeepChunk.class::isInstance);
@@ -465,7 +465,7 @@ final class MembershipTest {
             effects = receive(raft, N2, piece(60, 40));
             assertThat(effects)
                     .contains(new Effect.KeepChunk(10, 1, 60, Bytes.wrap(new byte[40]), true));
-            assertThat(raft.commitIndex()).as("nothing before it is durable").isZero();
+            assertThat(raft.commitIndex()).as("the snapshot is not durable yet").isZero();
         }
 
         @Test
@@ -502,7 +502,7 @@ final class MembershipTest {
         }
 
         @Test
-        void snapshotThatArrivesWithTheCommitOfItsEntriesLeavesThemInTheLogUntilTheyAreApplied() {
+        void receivedSnapshotLeavesCommittedEntriesInTheLogUntilTheyAreApplied() {
             config = config.withLimits(RaftConfig.Limits.DEFAULT.withSnapshots(40, 1000));
             Raft raft = follower();
             List<Entry> entries = new ArrayList<>();
@@ -540,7 +540,7 @@ final class MembershipTest {
                     .noneMatch(Effect.DeleteSnapshot.class::isInstance);
             Snapshot taken = new Snapshot(10, 1, 99, 0, config.initial());
             assertThat(step(raft, new Event.SnapshotSaved(taken)))
-                    .as("both have one name")
+                    .as("both snapshots have the same file name")
                     .containsExactly(new Effect.Done(7));
             assertThat(raft.snapshot()).isEqualTo(received);
         }
@@ -551,7 +551,7 @@ final class MembershipTest {
      * According to the snapshot, the node is a learner now, so it does not start another election.
      */
     @Test
-    void candidateThatASnapshotMakesALearnerStandsNoMore() {
+    void candidateThatASnapshotMakesALearnerStartsNoMoreElections() {
         Raft raft = new Raft(config, Recovered.EMPTY, 0);
         receive(raft, N2, new Message.InstallSnapshot(1, 10, 1, 100, 0, Bytes.wrap(new byte[100])));
         step(raft, new Event.StartElection(1));
@@ -571,7 +571,7 @@ final class MembershipTest {
 
     /** The leader sends nothing to a removed node, but answers when the node asks for votes. */
     @Test
-    void removedFollowerHearsOfItAndFallsSilent() {
+    void removedFollowerLearnsOfItsRemovalAndFallsSilent() {
         TestCluster cluster = new TestCluster(4, 3);
         NodeId leader = cluster.awaitSettledLeader();
         NodeId removed =
@@ -588,7 +588,7 @@ final class MembershipTest {
         cluster.cut = (from, to) -> false;
         long term = cluster.node(leader).raft().term();
         Raft quiet = cluster.node(removed).raft();
-        cluster.await("it hears of it", () -> !quiet.committedConfiguration().contains(removed));
+        cluster.await("the removal", () -> !quiet.committedConfiguration().contains(removed));
         cluster.run(5_000);
         cluster.lost =
                 message -> {

@@ -39,7 +39,10 @@ final class MessageCheckTest {
                 5, index, 4, sizeBytes, offsetBytes, Bytes.wrap(new byte[8]));
     }
 
-    /** Follows n2 in term 5, with entries of terms 1, 2, 2 and 4; the first two are committed. */
+    /**
+     * Returns a node that follows n2 in term 5, with entries of terms 1, 2, 2 and 4; the first two
+     * are committed.
+     */
     private static Raft follower() {
         List<Entry> log = List.of(entry(1, 1), entry(2, 2), entry(3, 2), entry(4, 4));
         Recovered recovered = new Recovered(new LogWrite.HardState(5, null), log);
@@ -49,7 +52,7 @@ final class MessageCheckTest {
         return raft;
     }
 
-    /** Leads term 1 in heartbeat round 1; its log ends at index 1. */
+    /** Returns a leader of term 1 in heartbeat round 1; its log ends at index 1. */
     private static Raft leader() {
         Raft raft = new Raft(RaftConfig.defaults(N1, List.of(N1, N2, N3), 7), Recovered.EMPTY, 0);
         long now = raft.deadlineNanos();
@@ -141,7 +144,7 @@ final class MessageCheckTest {
     }
 
     @Test
-    void aLeaderThatIsBehindWithReadsIsDisconnected() {
+    void aLeaderWhoseReadIndexIsBelowTheCommitIndexIsDisconnected() {
         Raft raft = follower();
         List<Effect> effects = raft.step(1, new Event.Read(1));
         Message.ReadIndexRequest asked =
@@ -167,8 +170,8 @@ final class MessageCheckTest {
     }
 
     /**
-     * A configuration that replaces entries is compared with the members before those entries, not
-     * with those that they contain.
+     * If a configuration replaces entries, it is compared with the configuration before those
+     * entries, not with a replaced one.
      */
     @Test
     void membersAreComparedWithThoseBeforeTheFirstNewEntry() {

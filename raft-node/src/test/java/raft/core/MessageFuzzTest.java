@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * No message can stop a node. Members and other nodes send well-formed messages with random content
- * to one node, in all its roles.
+ * No message can crash a node. One node, in each of its roles, receives well-formed messages with
+ * random content from members and other nodes.
  */
 final class MessageFuzzTest {
     private static final int LIFE_COUNT = 150;

@@ -47,7 +47,7 @@ final class MitLabTest {
 
     /** Waits for a leader that can reach a majority. */
     private static NodeId leader(TestCluster cluster) {
-        cluster.await("a leader that is heard", () -> heardLeader(cluster) != null);
+        cluster.await("a leader that reaches a majority", () -> heardLeader(cluster) != null);
         return Objects.requireNonNull(heardLeader(cluster));
     }
 

@@ -9,7 +9,7 @@ import java.util.Random;
 
 final class QuorumTest {
     @Test
-    void twoQuorumsAlwaysMeet() {
+    void twoQuorumsAlwaysOverlap() {
         for (int count = 1; count <= 9; count++) {
             assertThat(2 * Quorum.size(count)).isGreaterThan(count);
             assertThat(2 * (Quorum.size(count) - 1)).isLessThanOrEqualTo(count);
@@ -17,7 +17,7 @@ final class QuorumTest {
     }
 
     @Test
-    void reachedByMajorityAgreesWithCountingEveryCandidate() {
+    void reachedByMajorityAgreesWithBruteForce() {
         Random random = new Random(1);
         for (int turn = 0; turn < 10_000; turn++) {
             long[] values = random.longs(1 + random.nextInt(9), 0, 6).toArray();

@@ -120,8 +120,9 @@ final class RaftStepTest {
         }
 
         @Test
-        void leaderThatTheOwnConfigurationDoesNotNameIsFollowed() {
-            // It may have been added by an entry that this node has yet to receive (thesis §4.2.2).
+        void leaderOutsideTheConfigurationIsFollowed() {
+            // The leader may have been added by an entry that this node has yet to receive (thesis
+            // §4.2.2).
             Raft raft = node(log(5));
             NodeId added = new NodeId("n4");
             receive(raft, added, new Message.Heartbeat(9, 0, 1));
@@ -254,7 +255,7 @@ final class RaftStepTest {
         }
 
         @Test
-        void acknowledgementSpeaksOnlyOfWhatTheMessageVerified() {
+        void acknowledgementCoversOnlyWhatTheMessageVerified() {
             Raft raft = node(log(3, 1, 2, 2, 2));
             assertThat(sent(receive(raft, N2, new Message.AppendEntries(3, 1, 1, List.of(), 0))))
                     .containsExactly(new Message.AppendAccepted(3, 1));
@@ -447,7 +448,7 @@ final class RaftStepTest {
         }
 
         @Test
-        void nodeThatHearsALeaderHelpsNobodyToReplaceIt() {
+        void nodeWithALiveLeaderIgnoresVoteRequests() {
             Raft raft = node(log(5));
             receive(raft, N2, new Message.Heartbeat(5, 0, 1));
             assertThat(receive(raft, N3, new Message.PreVoteRequest(5, 6, 9, 5))).isEmpty();
@@ -462,7 +463,7 @@ final class RaftStepTest {
     @Nested
     class Thesis6_2_CheckQuorum {
         @Test
-        void leaderWithoutAQuorumStepsDownAndSaysWhatIsKnown() {
+        void leaderWithoutAQuorumStepsDownAndAnswersPendingRequests() {
             Raft raft = leader(Recovered.EMPTY);
             step(raft, new Event.Propose(1, Bytes.EMPTY));
             step(raft, new Event.Read(2));
@@ -501,7 +502,7 @@ final class RaftStepTest {
         }
 
         @Test
-        void slowDiskThatAnswersAndIdleOneKeepTheLeader() {
+        void leaderWithASlowOrIdleDiskDoesNotStepDown() {
             Raft raft = leader(Recovered.EMPTY);
             for (int i = 0; i < 100; i++) {
                 timeout(raft);

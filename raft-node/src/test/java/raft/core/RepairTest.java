@@ -123,9 +123,9 @@ final class RepairTest {
                 .containsExactly(6L);
     }
 
-    /** Otherwise, a leader whose log begins after that entry sends the same again, for ever. */
+    /** Otherwise, a leader whose log begins after that entry repeats its message for ever. */
     @Test
-    void aDamagedNodeGoesBackBehindAnEntryThatContradictsTheLeader() {
+    void aDamagedNodeAsksForRepairFromBeforeAConflictingEntry() {
         List<NodeId> nodes = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
         List<Entry> log = new ArrayList<>();
         for (long index = 1; index <= 6; index++) {
@@ -141,7 +141,7 @@ final class RepairTest {
     }
 
     @Test
-    void whatWasCompactedComesBackAsASnapshot() {
+    void compactedEntriesAreRepairedWithASnapshot() {
         cluster = new TestCluster(3, 2, RaftConfig.Limits.DEFAULT.withSnapshots(200, 1000));
         NodeId leader = cluster.awaitSettledLeader();
         write(leader, 200);
@@ -156,7 +156,7 @@ final class RepairTest {
     }
 
     @Test
-    void anOperatorCannotMakeItStandForElection() {
+    void anOperatorCannotMakeADamagedNodeStartAnElection() {
         NodeId leader = cluster.awaitSettledLeader();
         write(leader, 3);
         NodeId damaged = followersOf(leader).getFirst();
@@ -172,7 +172,7 @@ final class RepairTest {
 
     /**
      * Random crashes, cut links, lost messages and damaged logs. A majority of the logs always
-     * stays whole.
+     * stays intact.
      */
     @ParameterizedTest
     @ValueSource(ints = {3, 5})

@@ -108,7 +108,7 @@ final class SnapshotTransferTest {
      * open which snapshot to send.
      */
     @Test
-    void newerSnapshotDoesNotBeginTheTransferAnew() {
+    void newerSnapshotDoesNotRestartTheTransfer() {
         heal();
         Snapshot before = Objects.requireNonNull(raft(leader).snapshot());
         for (int i = 0; cluster.node(behind).restored.isEmpty() && i < 10_000; i++) {
@@ -125,13 +125,13 @@ final class SnapshotTransferTest {
         awaitCaughtUp();
         assertThat(cluster.node(behind).restored).startsWith(before.index());
         cluster.run(1_000);
-        assertThat(cluster.node(leader).files).as("the old one goes afterwards").hasSize(1);
+        assertThat(cluster.node(leader).files).as("the old snapshot is deleted").hasSize(1);
     }
 
     @Test
-    void anotherLeaderInTheMiddleBeginsWithItsOwnFile() {
+    void newLeaderRestartsTheTransferWithItsOwnSnapshot() {
         heal();
-        cluster.await("half of it", () -> sent(12) > 0);
+        cluster.await("half of the snapshot", () -> sent(12) > 0);
         NodeId old = leader;
         long oldTerm = raft(old).term();
         cluster.node(old).crash();
@@ -151,7 +151,7 @@ final class SnapshotTransferTest {
     @Test
     void followerThatCrashesInTheMiddleCollectsFromTheStart() {
         heal();
-        cluster.await("half of it", () -> sent(12) > 0);
+        cluster.await("half of the snapshot", () -> sent(12) > 0);
         cluster.node(behind).crash();
         cluster.run(300);
         cluster.node(behind).boot();
@@ -161,7 +161,7 @@ final class SnapshotTransferTest {
     }
 
     @Test
-    void leaderThatCrashesAndLeadsAgainDoesNotGoOnWhereItWas() {
+    void transferCompletesDespiteRepeatedLeaderCrashes() {
         Random random = new Random(3);
         heal();
         for (int i = 0; i < 5; i++) {

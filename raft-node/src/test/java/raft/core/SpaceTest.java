@@ -108,7 +108,7 @@ final class SpaceTest {
         assertThat(raft.lastIndex()).isEqualTo(3);
     }
 
-    /** Receives one entry of term 1. The first one is committed. */
+    /** Receives one entry of term 1, with commit index 1. */
     private void append(long index, int sizeBytes) {
         Entry entry = new Entry(index, 1, Entry.Kind.COMMAND, Bytes.wrap(new byte[sizeBytes]));
         long previous = index - 1;
@@ -126,7 +126,7 @@ final class SpaceTest {
     }
 
     @Test
-    void whatIsNotAppliedYetNeedsRoomTooAlsoOfEarlierLeaders() {
+    void unappliedEntriesNeedRoomIncludingThoseOfEarlierTerms() {
         List<Entry> left = new ArrayList<>();
         for (int index = 1; index <= 3; index++) {
             left.add(new Entry(index, 1, Entry.Kind.COMMAND, Bytes.wrap(new byte[1000])));
@@ -175,7 +175,7 @@ final class SpaceTest {
     @Test
     void aLeaderWithAFullDiskHandsOverToANodeWithSpace() {
         lead();
-        // N2's log is longer, but its disk is full as well.
+        // Once the leader's disk is full too, only N3 has space.
         heartbeat(true, false);
         step(new Event.DiskFull(true));
         heartbeat(true, false);

@@ -21,7 +21,7 @@ final class TimingTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void leaderIsSteadyWhereBroadcastsAreMuchFasterThanTheTimeout(long seed) {
+    void leaderIsStableIfBroadcastsAreMuchFasterThanTheTimeout(long seed) {
         TestCluster cluster = new TestCluster(5, seed);
         cluster.delayMillisMax = 20;
         cluster.syncMillisMax = 20;
@@ -59,7 +59,7 @@ final class TimingTest {
         }
         Collections.sort(gaps);
         assertThat(gaps.getFirst())
-                .as("nobody stands early")
+                .as("no election starts early")
                 .isGreaterThan(TIMEOUT_MILLIS * 8 / 10);
         assertThat(gaps.get(50)).isLessThan(2 * TIMEOUT_MILLIS);
         assertThat(gaps.get(95)).isLessThan(4 * TIMEOUT_MILLIS);

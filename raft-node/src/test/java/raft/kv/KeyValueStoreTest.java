@@ -64,7 +64,7 @@ class KeyValueStoreTest {
     }
 
     @Test
-    void bytesThatAreNoCommandChangeNothingAndAreRejectedInTheSameWayEverywhere() {
+    void invalidCommandsChangeNothingAndAreRejectedDeterministically() {
         apply(put("x", "1"));
         long before = store.stateHash();
         Random random = new Random(3);

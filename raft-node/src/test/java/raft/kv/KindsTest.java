@@ -110,7 +110,7 @@ class KindsTest {
     }
 
     @Test
-    void whatAKeyHoldsIsNeverTakenForAnotherKind() {
+    void operationsOnTheWrongKindOfValueAreRefused() {
         List<Request.Write> firsts =
                 List.of(
                         new Request.Put(K, bytes("1")),
@@ -174,7 +174,7 @@ class KindsTest {
     }
 
     @Test
-    void listingGoesOnAfterItsLastKey() {
+    void listingContinuesAfterTheGivenKey() {
         for (String key : List.of("b/2", "a", "b/10", "b", "c", "b/1", "é")) {
             on.result(new Request.Put(bytes(key), Bytes.EMPTY));
         }

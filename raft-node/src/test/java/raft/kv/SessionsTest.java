@@ -48,7 +48,7 @@ class SessionsTest {
     }
 
     @Test
-    void refusalOfTheStoreIsKeptTooSoThatALateRepetitionCannotSucceed() {
+    void refusalIsRememberedSoThatADelayedDuplicateCannotSucceed() {
         long session = register();
         on.result(new Request.Increment(K, 1));
         Applied first = on.apply(append(session, 1, 1, "a"));
@@ -79,7 +79,7 @@ class SessionsTest {
     }
 
     @Test
-    void whatTheClientSaysToHaveIsForgottenAndARepetitionOfItIsUnknown() {
+    void acknowledgedAnswerIsForgottenAndItsDuplicateIsUnknown() {
         long session = register();
         on.result(append(session, 1, 1, "a"));
         on.result(append(session, 2, 2, "b"));
@@ -93,7 +93,7 @@ class SessionsTest {
     @Test
     void unknownSessionIsAnErrorAndNothingIsDone() {
         assertThat(on.rejection(Refusal.SESSION_EXPIRED, append(77, 1, 1, "a")))
-                .isEqualTo("There is no session 77, or not any more.");
+                .isEqualTo("Session 77 has expired or never existed.");
         on.rejection(Refusal.SESSION_EXPIRED, new Request.Session.KeepAlive(77));
         on.rejection(Refusal.SESSION_EXPIRED, new Request.Session.Close(77));
         long session = register();
@@ -111,15 +111,13 @@ class SessionsTest {
                         new Reply.Refused(
                                 Refusal.TOO_LARGE,
                                 null,
-                                "Session "
-                                        + session
-                                        + " keeps too many answers; say which have arrived."));
+                                "Session " + session + " has too many unconfirmed answers."));
         assertThat(on.result(append(session, Limits.SESSION_ANSWERS_MAX + 2, 3, "b")))
                 .isEqualTo(number(2));
     }
 
     @Test
-    void aWriteThatWasRefusedForItsNumberIsNotCarriedOutByADelayedDuplicate() {
+    void delayedDuplicateOfAWriteTooFarAheadIsRefusedToo() {
         long session = register();
         Request refused = append(session, Limits.SESSION_ANSWERS_MAX + 1, 1, "a");
         Applied refusal = on.apply(refused);
@@ -131,7 +129,7 @@ class SessionsTest {
     }
 
     @Test
-    void longestUnusedSessionGoesWhenThereAreTooMany() {
+    void leastRecentlyUsedSessionIsEvictedWhenThereAreTooMany() {
         long first = register();
         long second = register();
         for (int i = 2; i < KeyValueStore.SESSION_COUNT_MAX; i++) {

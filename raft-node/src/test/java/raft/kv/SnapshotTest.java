@@ -26,7 +26,7 @@ class SnapshotTest {
     }
 
     @Test
-    void storeThatTakesOverAnotherIsThatOne() throws Exception {
+    void takeOverReplacesTheWholeState() throws Exception {
         StoreFixture on = new StoreFixture();
         long session = ((Result.Number) on.result(new Request.Session.Register())).number();
         on.result(new Request.InSession(session, 1, 1, new Request.Increment(bytes("c"), 1)));
@@ -83,7 +83,7 @@ class SnapshotTest {
     }
 
     @Test
-    void imageIsNotReachedByLaterChanges() {
+    void imageIsNotAffectedByLaterChanges() {
         StoreFixture on = new StoreFixture();
         long session = ((Result.Number) on.result(new Request.Session.Register())).number();
         on.result(new Request.Append(bytes("l"), bytes("1")));
@@ -116,7 +116,7 @@ class SnapshotTest {
     }
 
     @Test
-    void bytesThatAreNoSnapshotAreRefusedAndLeaveTheStoreAsItWas() throws Exception {
+    void damagedSnapshotsAreRefusedAndLeaveTheStoreUnchanged() throws Exception {
         Random random = new Random(SEED);
         StoreFixture on = new StoreFixture();
         List<Long> sessions = new ArrayList<>();
@@ -138,7 +138,8 @@ class SnapshotTest {
             }
             try {
                 restore(other, Bytes.wrap(wrong));
-                // The hash does not cover the text of a refusal and the last index.
+                // A restore may succeed: the hash covers neither the text of a refusal nor the last
+                // index.
                 assertThat(other.stateHash()).as("seed " + SEED).isEqualTo(before);
             } catch (UnreadableSnapshotException e) {
                 refused++;

@@ -244,7 +244,7 @@ final class ClusterTest {
     }
 
     @Test
-    void garbageOnEveryPortDisturbsNobody() throws Exception {
+    void garbageOnEveryPortDoesNotDisturbTheCluster() throws Exception {
         cluster = TestCluster.start(folder, 3);
         cluster.awaitLeader();
         Random random = new Random(3);
@@ -271,7 +271,7 @@ final class ClusterTest {
     }
 
     @Test
-    void whoNeverShakesHandsIsToldWhyAndClosed() throws Exception {
+    void connectionWithoutAHandshakeIsClosedWithAReason() throws Exception {
         cluster = TestCluster.start(folder, 1);
         cluster.awaitLeader();
         try (RawClient client = RawClient.connect(cluster.node("n1").clientAddress());
@@ -286,7 +286,7 @@ final class ClusterTest {
     }
 
     @Test
-    void aClientThatDoesNotReadItsAnswersDisturbsNobody() throws Exception {
+    void aClientThatDoesNotReadItsAnswersDoesNotBlockOthers() throws Exception {
         cluster = TestCluster.start(folder, 1);
         cluster.awaitLeader();
         byte[] megabyte = new byte[1 << 20];
@@ -307,7 +307,7 @@ final class ClusterTest {
     }
 
     @Test
-    void whatIsRefusedWasNotDoneAndWhatIsOkWas() throws Exception {
+    void acknowledgedWritesAreAppliedAndRefusedOnesAreNot() throws Exception {
         cluster = TestCluster.start(folder, 3);
         String leader = cluster.awaitLeader();
         int count = 20_000;
@@ -446,7 +446,7 @@ final class ClusterTest {
     }
 
     @Test
-    void theTraceTellsEveryTransitionOnceAndInOrder() throws Exception {
+    void theTraceListsEveryTransitionOnceAndInOrder() throws Exception {
         cluster = TestCluster.start(folder, 1);
         cluster.awaitLeader();
         putMany(0, 3);
@@ -465,7 +465,7 @@ final class ClusterTest {
     }
 
     @Test
-    void theLogIsToldInPieces() throws Exception {
+    void theLogIsServedInPages() throws Exception {
         cluster = TestCluster.start(folder, 1);
         cluster.awaitLeader();
         putMany(0, 5);
@@ -480,7 +480,7 @@ final class ClusterTest {
 
     /** Checks that every line is a comment or a sample, and that a type precedes every sample. */
     @Test
-    void metricsAreWhatPrometheusReads() throws Exception {
+    void metricsHaveThePrometheusFormat() throws Exception {
         cluster = TestCluster.start(folder, 1);
         cluster.awaitLeader();
         putMany(0, 5);

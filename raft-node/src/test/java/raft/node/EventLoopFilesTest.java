@@ -36,7 +36,7 @@ final class EventLoopFilesTest {
             recording.start();
             assertThat(cluster.call(new Admin.Remove(leaving))).isEqualTo(new Result.Done());
             cluster.await(
-                    "word of its removal at " + leaving,
+                    "state REMOVED on " + leaving,
                     () -> cluster.status(leaving).standing() == Status.Standing.REMOVED);
             recording.stop();
             recording.dump(events);

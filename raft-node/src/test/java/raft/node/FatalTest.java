@@ -60,7 +60,7 @@ final class FatalTest {
     }
 
     @Test
-    void aFullDiskIsWaitedForAndStopsNobody() throws Exception {
+    void aFullDiskIsRetriedAndDoesNotStopTheNode() throws Exception {
         FailingDisk disk = new FailingDisk();
         Wal wal = Wal.open(disk, 4096, () -> 1).wal();
         List<Long> persisted = new ArrayList<>();
@@ -88,11 +88,11 @@ final class FatalTest {
     }
 
     @Test
-    void aBrokenPromiseToTheAlgorithmStopsTheNodeWithADump() {
+    void anImpossibleEventStopsTheNodeWithADump() {
         RaftConfig config = RaftConfig.defaults(new NodeId("n1"), List.of(new NodeId("n1")), 1);
         long now = NodeClock.SYSTEM.nanoTime();
         Mailbox<Input> inbox = new Mailbox<>();
-        // Nothing was handed to the disk, so nothing can be durable. This is the bug.
+        // Simulate a bug: report a write as durable that was never requested.
         inbox.put(new Input.Core(new Event.Persisted(99)));
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         List<String> dumps = new ArrayList<>();

@@ -46,7 +46,7 @@ final class HistogramTest {
     }
 
     @Test
-    void anEmptyOneIsAllZeros() {
+    void anEmptyHistogramIsAllZeros() {
         assertThat(new Histogram().summary()).isEqualTo(new Histogram.Summary(0, 0, 0, 0, 0));
     }
 }

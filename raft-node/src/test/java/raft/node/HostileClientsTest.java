@@ -40,7 +40,7 @@ final class HostileClientsTest {
     }
 
     @Test
-    void nonsenseOnEitherPortHarmsNobodyElse() throws Exception {
+    void garbageOnEitherPortDoesNotHarmOtherClients() throws Exception {
         long seed = System.nanoTime();
         cluster = TestCluster.start(folder, 1);
         cluster.awaitLeader();
@@ -64,7 +64,7 @@ final class HostileClientsTest {
 
     /** Each of these clients costs a few kilobytes and no thread. */
     @Test
-    void clientsThatAnnounceMuchAndSendNothingCostNothing() throws Exception {
+    void announcedButUnsentFramesAreNotAllocated() throws Exception {
         cluster = TestCluster.start(folder, 1);
         cluster.awaitLeader();
         List<Socket> idle = new ArrayList<>();
@@ -105,7 +105,7 @@ final class HostileClientsTest {
                 socket.getOutputStream().write(ClientCodec.encodeClientHello().array());
                 Thread.startVirtualThread(() -> send(socket, most));
             }
-            cluster.await("slow clients that are closed", () -> closedSlowCount() > 0);
+            cluster.await("closed slow client", () -> closedSlowCount() > 0);
             Request large =
                     new Request.Put(
                             Bytes.ofText("k"), Bytes.wrap(new byte[Limits.VALUE_BYTES_MAX]));

@@ -112,7 +112,7 @@ final class LimitsTest {
     }
 
     @Test
-    void whoSaysNothingIsClosed() throws Exception {
+    void silentConnectionsAreClosed() throws Exception {
         startNode("--client-idle-ms=300", "--handshake-ms=300");
         try (RawClient silent = connect();
                 RawClient idle = greeted()) {
@@ -162,7 +162,7 @@ final class LimitsTest {
         }
     }
 
-    /** Sends a put, again until the node leads. */
+    /** Sends a put, and retries until the node is the leader. */
     private static Reply put(RawClient client, int number) throws IOException {
         while (true) {
             client.send(1, new Request.Put(key(number), Bytes.wrap(new byte[1 << 20])));
@@ -179,7 +179,7 @@ final class LimitsTest {
     }
 
     @Test
-    void withoutAnAddressForItThereIsNoHttp() throws Exception {
+    void httpIsOffWithoutAListenAddress() throws Exception {
         startNode();
         assertThat(node.httpAddress()).isNull();
         assertThat(log.toString(StandardCharsets.UTF_8)).doesNotContain("HTTP");

@@ -53,7 +53,7 @@ final class MailboxTest {
     }
 
     @Test
-    void closingKeepsOrDiscardsWhatIsThereAndTakesNoMore() throws Exception {
+    void closeKeepsOrDiscardsQueuedItemsAndAcceptsNoMore() throws Exception {
         Mailbox<Integer> kept = new Mailbox<>();
         kept.put(1);
         kept.close(false);

@@ -39,7 +39,7 @@ final class MainTest {
     }
 
     @Test
-    void helpIsAnAnswer() throws Exception {
+    void helpEndsWithStatus0() throws Exception {
         Ended ended = run("--help");
         assertThat(ended.status).isZero();
         assertThat(ended.output).contains("--members ID=HOST:PORT,...");
@@ -92,7 +92,7 @@ final class MainTest {
     }
 
     @Test
-    void sigtermStopsInOrderWithStatus0() throws Exception {
+    void sigtermStopsGracefullyWithStatus0() throws Exception {
         Process process = start(options("127.0.0.1:0"));
         try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
             String line;

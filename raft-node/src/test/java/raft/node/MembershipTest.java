@@ -79,7 +79,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aRemovedLeaderHandsOverAndTheRestGoesOn() throws Exception {
+    void aRemovedLeaderHandsOverAndTheOthersContinue() throws Exception {
         cluster = TestCluster.start(folder, 3);
         put(0, 10);
         String leader = cluster.awaitLeader();
@@ -148,7 +148,7 @@ final class MembershipTest {
         cluster.restart(away);
         cluster.awaitConvergence();
         assertThat(cluster.status(away).keyCount()).isEqualTo(30);
-        // Now its promises must count: with another node down, there is no majority without it.
+        // With another node down, a majority needs the returned node and the replaced one.
         cluster.kill(leader);
         put(30, 40);
     }
@@ -176,7 +176,7 @@ final class MembershipTest {
         String address = cluster.startOutsider(folder.resolve("n4"), "n4");
         String replaced = cluster.anyBut(cluster.awaitLeader());
         cluster.await(
-                "a link to it",
+                "link to the node that will be replaced",
                 () ->
                         cluster.status("n4").peers().stream()
                                 .anyMatch(peer -> peer.id().equals(replaced) && peer.connected()));
@@ -188,7 +188,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aRemovedLearnerHearsOfItAndServesNoStaleReads() throws Exception {
+    void aRemovedLearnerServesNoStaleReads() throws Exception {
         cluster = TestCluster.start(folder, 3);
         put(0, 10);
         String address = cluster.startOutsider(folder.resolve("n4"), "n4");
@@ -213,7 +213,7 @@ final class MembershipTest {
         awaitRemoved("n4");
         cluster.stop("n4");
         cluster.await(
-                "an end of the links to it",
+                "end of the links to n4",
                 () ->
                         cluster.status("n1").peers().stream()
                                 .noneMatch(peer -> peer.id().equals("n4")));
@@ -261,7 +261,7 @@ final class MembershipTest {
 
     private void awaitRemoved(String id) throws Exception {
         cluster.await(
-                "word of its removal at " + id,
+                "state REMOVED on " + id,
                 () -> cluster.status(id).standing() == Status.Standing.REMOVED);
     }
 

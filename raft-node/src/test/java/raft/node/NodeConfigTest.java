@@ -65,10 +65,10 @@ final class NodeConfigTest {
                 "fast",
                 "RAFT_LEASE_DRIFT_PERCENT must be 0 to 100, not 'fast'");
         assertBad("RAFT_SNAPSHOT_LOG_MIB", "0", "RAFT_SNAPSHOT_LOG_MIB must be 1 to 1024, not '0'");
-        assertBad("RAFT_MEMBERS", "n1", "RAFT_MEMBERS must read ID=HOST:PORT");
+        assertBad("RAFT_MEMBERS", "n1", "RAFT_MEMBERS must be a list of ID=HOST:PORT");
         assertBad("RAFT_MEMBERS", "n1=h:1,n1=h:2", "RAFT_MEMBERS names n1 twice");
-        assertBad("RAFT_MEMBERS", "n1=h:1,n2=h:1", "RAFT_MEMBERS gives h:1 to two nodes");
-        assertBad("RAFT_MEMBERS", "n1=h:0", "RAFT_MEMBERS gives n1 port 0");
+        assertBad("RAFT_MEMBERS", "n1=h:1,n2=h:1", "RAFT_MEMBERS uses h:1 for two nodes");
+        assertBad("RAFT_MEMBERS", "n1=h:0", "RAFT_MEMBERS must not use port 0 for n1");
         assertBad("RAFT_MEMBERS", "n1=h:65536", "RAFT_MEMBERS must be HOST:PORT, not 'h:65536'");
         assertBad("RAFT_CLIENT_LISTEN", "7001", "RAFT_CLIENT_LISTEN must be HOST:PORT, not '7001'");
         assertBad("RAFT_DATA_DIR", "a\0b", "RAFT_DATA_DIR is not a valid path");
@@ -91,7 +91,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void theFileIsWeakestAndOptionsStrongest(@TempDir Path folder) throws Exception {
+    void optionsOverrideTheEnvironmentWhichOverridesTheFile(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("node.conf");
         Files.writeString(
                 file,
@@ -119,9 +119,8 @@ final class NodeConfigTest {
                 .contains("# default\n# tls = off\n");
     }
 
-    /** Checks that the printed configuration can be used as a file and means the same. */
     @Test
-    void thePrintedConfigurationIsAConfiguration(@TempDir Path folder) throws Exception {
+    void thePrintedConfigurationCanBeReadBack(@TempDir Path folder) throws Exception {
         List<String> options = List.of("--http-listen", "127.0.0.1:0", "--heartbeat-ms", "20");
         Path file = folder.resolve("printed.conf");
         Files.writeString(file, new Settings(GOOD, options).describe());
@@ -137,7 +136,7 @@ final class NodeConfigTest {
         Files.writeString(file, "node-id = n1\n\nnodeid = n2\n");
         assertFile(options, file + ", line 3: unknown setting nodeid");
         Files.writeString(file, "node-id\n");
-        assertFile(options, file + ", line 1 must read NAME = VALUE, not 'node-id'");
+        assertFile(options, file + ", line 1 must have the form NAME = VALUE, not 'node-id'");
         Files.writeString(file, "node-id = n1\nnode-id = n2\n");
         assertFile(options, file + ", line 2: node-id is set twice");
     }

@@ -17,7 +17,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Checks whose promises count, depending on data directories and the members in the log. */
+/**
+ * A member that returns with a new data directory may have lost its votes and entries. It is
+ * refused until it has been removed and added again.
+ */
 final class PeerIdentitiesTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");
@@ -52,7 +55,7 @@ final class PeerIdentitiesTest {
     }
 
     @Test
-    void whatAnEarlierVersionKeptIsRead() throws IOException {
+    void theFileOfAnEarlierVersionIsRead() throws IOException {
         data.putText(PeerIdentities.FILE, "n2 0000000000000001\n");
         identities = new PeerIdentities(data);
         members(FOUNDERS);
@@ -70,7 +73,10 @@ final class PeerIdentitiesTest {
         assertThat(identities.objection(N2, 1)).isNull();
     }
 
-    /** It may lead because others know that it was added again. Then this node needs its help. */
+    /**
+     * A leader with a new data directory may have been added again while this node was away. This
+     * node needs the leader's log to learn that.
+     */
     @Test
     void answersToALeaderMayGoToAnyDataDirectory() {
         assertThat(PeerIdentities.mayGoToAnyone(new Message.AppendAccepted(1, 1))).isTrue();
@@ -80,7 +86,7 @@ final class PeerIdentitiesTest {
     }
 
     @Test
-    void whoWasRemovedAndAddedMayComeWithAnother() throws IOException {
+    void aNodeThatWasAddedAgainMayHaveANewDataDirectory() throws IOException {
         assertThat(identities.objection(N2, 1)).isNull();
         members(ALONE);
         members(AGAIN);
@@ -100,7 +106,7 @@ final class PeerIdentitiesTest {
     }
 
     @Test
-    void aRemovalThatMayBeTakenBackExcusesNobody() throws IOException {
+    void anUncommittedRemovalAllowsNoNewDataDirectory() throws IOException {
         assertThat(identities.objection(N2, 1)).isNull();
         identities.configured(ALONE);
         assertThat(identities.objection(N2, 2)).contains("a new data directory");
@@ -108,9 +114,8 @@ final class PeerIdentitiesTest {
         assertThat(identities.objection(N2, 2)).contains("a new data directory");
     }
 
-    /** Only the data directory that the node has after it was added is remembered. */
     @Test
-    void whoWasMetBeforeItWasAddedIsRememberedByWhatItSaysAfterwards() throws IOException {
+    void onlyTheDataDirectoryAfterTheAdditionIsRemembered() throws IOException {
         members(ALONE);
         assertThat(identities.objection(N2, 1)).isNull();
         assertThat(identities.objection(N2, 2)).isNull();
@@ -120,7 +125,7 @@ final class PeerIdentitiesTest {
     }
 
     @Test
-    void whenAMemberWasAddedStandsInTheLog() {
+    void theIndexThatAddedAMemberSurvivesEncoding() {
         assertThat(Configuration.decode(AGAIN.encode())).isEqualTo(AGAIN);
         assertThat(Configuration.decode(FOUNDERS.encode())).isEqualTo(FOUNDERS);
     }

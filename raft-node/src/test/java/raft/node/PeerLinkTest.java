@@ -81,7 +81,7 @@ final class PeerLinkTest {
     }
 
     @Test
-    void aPeerThatFallsSilentIsCalledAnew() throws Exception {
+    void linkReconnectsToAPeerThatFallsSilent() throws Exception {
         try (Peer first = new Peer(listener.accept())) {
             first.next();
             first.send(PeerCodec.encode(PEER));
@@ -126,7 +126,7 @@ final class PeerLinkTest {
     }
 
     @Test
-    void whatIsSentWithoutAConnectionIsDroppedAndCounted() {
+    void messagesWithoutAConnectionAreDroppedAndCounted() {
         link.send(new Message.Heartbeat(1, 2, 3));
         assertThat(counters.framesDropped.get()).isEqualTo(1);
         assertThat(link.isConnected()).isFalse();

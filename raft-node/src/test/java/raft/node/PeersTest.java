@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Checks to whom a node connects, and whose promises count, as the members change. */
+/** Checks which peers a node connects to and trusts while the members change. */
 final class PeersTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");

@@ -39,8 +39,7 @@ final class ReadsTest {
      * state in its snapshot, while the others continue.
      */
     @Test
-    void aFollowerThatIsCutOffServesStaleReadsAloneAndNamesTheIndexThatTheyAreOf()
-            throws Exception {
+    void anIsolatedFollowerServesOnlyStaleReadsAndReportsTheirIndex() throws Exception {
         cluster = TestCluster.start(folder, 3);
         assertThat(cluster.call(new Request.Put(X, Bytes.ofText("old"))))
                 .isEqualTo(new Result.Done());
@@ -75,7 +74,7 @@ final class ReadsTest {
                 .isEqualTo(new Result.Found(Bytes.ofText("new")));
     }
 
-    /** A lease relies on clocks. Without one, a leader asks a majority for each read. */
+    /** A lease relies on clocks. Without a lease, a leader asks a majority for each read. */
     @Test
     void leaseReadsAreOffByDefaultAndNeedAMajorityLikeAllOthers() throws Exception {
         cluster = TestCluster.start(folder, 3);

@@ -61,9 +61,9 @@ final class RecoverCommandTest {
         assertThat(recover("n3", "--yes", "--new-cluster-id", "lab2")).isZero();
         assertThat(String.join("\n", out))
                 .contains("belongs to       n3 of cluster lab\n")
-                .contains("members          [n1, n2, n3]\n")
+                .contains("old members      [n1, n2, n3]\n")
                 .contains("n3 at " + cluster.address("n3") + " becomes the only member, in term ")
-                .contains("n1, n2 must not come back with the data they have");
+                .contains("Empty the data directories of the other nodes (n1, n2)");
 
         cluster.tell("n3", "lab2", List.of("n3"));
         cluster.restart("n3");
@@ -82,7 +82,7 @@ final class RecoverCommandTest {
         assertThat(cluster.status("n1").keyCount()).isLessThanOrEqualTo(50);
         cluster.stop("n1");
 
-        // With the new cluster id, its old data does not even start.
+        // With the new cluster id and its old data, the node does not even start.
         cluster.tell("n1", "lab2", List.of("n3"));
         assertThatThrownBy(() -> cluster.restart("n1"))
                 .isInstanceOf(IOException.class)
@@ -114,7 +114,7 @@ final class RecoverCommandTest {
         Typed refused = inTerminal("n3", "yes");
         assertThat(refused.status).isEqualTo(1);
         assertThat(refused.screen)
-                .contains("Type n3 to do it: ")
+                .contains("Type n3 to confirm: ")
                 .contains("not confirmed, nothing was changed");
         assertThat(contents(folder.resolve("n3"))).isEqualTo(before);
 
@@ -156,26 +156,26 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void whatCannotBeMeantIsRefusedInOneSentence() throws Exception {
+    void invalidOptionsAreRefusedInOneSentence() throws Exception {
         cluster = TestCluster.start(folder, 3);
         put(0, 5);
         cluster.awaitConvergence();
         for (String id : cluster.ids()) {
             cluster.stop(id);
         }
-        refused(254, "must name the recovered node alone", "--members", "n3=a:1,n2=a:2");
+        refused(254, "must name only this node", "--members", "n3=a:1,n2=a:2");
         refused(
                 254,
-                "--members names n2, but the data directory is that of n3",
+                "--members names n2, but the data directory belongs to n3",
                 "--members",
                 "n2=a:1");
         refused(254, "--new-cluster-id must differ", "--new-cluster-id", "lab");
         refused(254, "--new-cluster-id must be 1 to 64 letters", "--new-cluster-id", "l a b");
-        refused(254, "there is no option --force", "--force");
+        refused(254, "unknown option --force", "--force");
         assertThat(recover("nowhere", "--yes")).isEqualTo(255);
         assertThat(err.getLast()).contains("is not the data directory of a node");
         assertThat(recover("n3", "--yes", "--new-cluster-id", "lab2")).isZero();
-        refused(254, "n3 is the only member already", "--new-cluster-id", "lab3");
+        refused(254, "n3 is already the only member", "--new-cluster-id", "lab3");
     }
 
     @Test
@@ -191,8 +191,7 @@ final class RecoverCommandTest {
         bytes[400] ^= 1;
         Files.write(segment, bytes);
         assertThat(recover("n3")).isEqualTo(1);
-        assertThat(String.join("\n", out))
-                .contains("missing          all that followed, up to index");
+        assertThat(String.join("\n", out)).contains("missing          later entries, up to index");
         assertThat(Files.readAllBytes(segment)).isEqualTo(bytes);
         Files.delete(folder.resolve("n3").resolve("mark"));
         assertThat(recover("n3", "--yes")).isEqualTo(255);
@@ -239,7 +238,7 @@ final class RecoverCommandTest {
             boolean typed = false;
             for (int c = screen.read(); c >= 0; c = screen.read()) {
                 seen.append((char) c);
-                if (!typed && seen.toString().endsWith("to do it: ")) {
+                if (!typed && seen.toString().endsWith("to confirm: ")) {
                     keys.write(line + "\n");
                     keys.flush();
                     typed = true;

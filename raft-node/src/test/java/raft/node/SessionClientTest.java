@@ -113,7 +113,9 @@ final class SessionClientTest {
         assertThat(elements()).isEqualTo(numbers(2));
     }
 
-    /** First the answer is lost, then the session. So nobody can tell whether the write ran. */
+    /**
+     * First the answer is lost, then the session. So the client cannot tell whether the write ran.
+     */
     @Test
     void aLostAnswerWhoseSessionIsForgottenIsUnknown() throws Exception {
         AtomicLong doomed = new AtomicLong();
@@ -170,8 +172,7 @@ final class SessionClientTest {
     }
 
     /**
-     * An administrative request must not be sent twice, so the client gives the first attempt all
-     * the time.
+     * An administrative request must not be sent twice, so its only attempt gets the whole timeout.
      */
     @Test
     void theAnswerToAnAdministrativeRequestIsWaitedForUntilTheTimeIsUp() throws Exception {

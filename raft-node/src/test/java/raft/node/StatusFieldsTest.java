@@ -136,7 +136,7 @@ final class StatusFieldsTest {
      * Names and escapes are valid. Histograms are cumulative up to +Inf, which equals the count.
      */
     @Test
-    void everyNodesMetricsAreWhatPrometheusReads() throws Exception {
+    void everyNodesMetricsHaveThePrometheusFormat() throws Exception {
         for (String id : cluster.ids()) {
             String text = cluster.http(id, "/metrics").substring("200 ".length());
             new Exposition().check(text);

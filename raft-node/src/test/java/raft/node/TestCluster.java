@@ -166,8 +166,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Opens a port that stays free for a node while it is stopped. Such ports are below those that
-     * the operating system gives to clients, and each test JVM begins at another one.
+     * Opens a port below the ephemeral range, so that no client takes it while its node is stopped.
+     * Each test JVM starts at a different port.
      */
     static synchronized ServerSocket freePort() throws IOException {
         while (true) {
@@ -273,7 +273,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until one running node leads with a commit of its own term, and returns its id. */
+    /** Waits until exactly one running leader has committed its whole log, and returns its id. */
     String awaitLeader() throws Exception {
         List<String> leaders = new ArrayList<>();
         await(

@@ -138,7 +138,7 @@ final class TlsTest {
         assertThatThrownBy(() -> ClientConnection.connect("127.0.0.1", address.getPort(), 20_000))
                 .isInstanceOf(IOException.class);
         cluster.await(
-                "a line about it",
+                "log line about the refusal",
                 () -> cluster.log().contains("it does not speak TLS, which is required here"));
     }
 
@@ -158,7 +158,7 @@ final class TlsTest {
                         authority.authority());
         assertRefused(address, stranger);
         cluster.await(
-                "a line about it",
+                "log line about the refusal",
                 () -> cluster.log().contains("no certificate that an authority of tls-ca"));
     }
 
@@ -167,7 +167,7 @@ final class TlsTest {
         cluster = TestCluster.start(folder, 1, id -> unchecked(id, id));
         assertRefused(cluster.node("n1").clientAddress(), authority.issue("old", "old", -1));
         cluster.await(
-                "a line about it",
+                "log line about the refusal",
                 () -> cluster.log().contains("refused a client: its certificate has expired"));
     }
 
@@ -181,7 +181,7 @@ final class TlsTest {
     }
 
     @Test
-    void nodesThatDoNotBelieveEachOtherSayWhyAndElectNobody() throws Exception {
+    void nodesThatDistrustEachOtherSayWhyAndElectNoLeader() throws Exception {
         TestCertificates other = new TestCertificates(folder, "other");
         NodeConfig.Tls n1 = authority.issue("n1", "n1", 1);
         NodeConfig.Tls n2 = other.issue("n2", "n2", 1);
@@ -215,7 +215,7 @@ final class TlsTest {
 
     /** One authority signs the certificates of both nodes and clients. */
     @Test
-    void aClientIsRefusedWherePeersConnect() throws Exception {
+    void aClientIsRefusedOnThePeerPort() throws Exception {
         cluster = TestCluster.start(folder, 1, id -> unchecked(id, id));
         assertThat(peerRefusal(authority.issue("alice", "alice", 1), "alice"))
                 .isEqualTo("alice is not a member, and its certificate does not name raft-node");
@@ -250,7 +250,7 @@ final class TlsTest {
     }
 
     @Test
-    void whatCannotWorkIsSaidAtStart() throws Exception {
+    void badCertificatesAreReportedAtStart() throws Exception {
         NodeId n1 = new NodeId("n1");
         NodeConfig.Tls good = authority.issue("good", "n1", 1);
         assertFails(authority.issue("old", "n1", -1), n1, "old.crt expired at ");
@@ -261,7 +261,7 @@ final class TlsTest {
                 new NodeConfig.Tls(
                         true, true, true, good.certificate(), mixed.key(), good.authorities()),
                 n1,
-                "mixed.key is not that of ");
+                "mixed.key does not match ");
         Path nothing = folder.resolve("nothing");
         assertFails(
                 new NodeConfig.Tls(true, true, true, nothing, good.key(), good.authorities()),
@@ -271,7 +271,7 @@ final class TlsTest {
         assertFails(
                 new NodeConfig.Tls(true, true, true, good.certificate(), text, good.authorities()),
                 n1,
-                "holds no key as PKCS #8 in PEM");
+                "is not an unencrypted PKCS #8 key in PEM");
     }
 
     private static void assertFails(NodeConfig.Tls tls, NodeId self, String sentence) {

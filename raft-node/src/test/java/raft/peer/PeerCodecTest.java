@@ -72,7 +72,7 @@ final class PeerCodecTest {
      * The format of protocol version 2. If any of these bytes change, the version must change too.
      */
     @Test
-    void theBytesOfVersion2AreTheseAndStaySo() {
+    void theBytesOfVersion2NeverChange() {
         assertThat(hex(encode(new Message.VoteRequest(7, 258, 6))))
                 .isEqualTo(
                         "00000019"

@@ -14,7 +14,7 @@ import java.util.Random;
 
 /**
  * Any bytes either decode to a message or cause a {@link PeerProtocolException}. The memory used is
- * in proportion to their number.
+ * proportional to the size of the input.
  */
 final class PeerFuzzTest {
     private static final int ROUNDS = 20_000;
@@ -50,7 +50,7 @@ final class PeerFuzzTest {
     }
 
     @Test
-    void aCountThatLiesAllocatesNothing() {
+    void aCountLargerThanTheFrameAllocatesNothing() {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         ByteBuffer lie = ByteBuffer.allocate(40).putInt(24, Integer.MAX_VALUE);
         ByteBuffer longEntry = ByteBuffer.allocate(60).putInt(24, 1).putLong(28, 1);
@@ -60,7 +60,7 @@ final class PeerFuzzTest {
             for (int i = 0; i < 100; i++) {
                 try {
                     PeerCodec.decode(new Frame(20, body.duplicate()));
-                    assertThat(false).as("a lie was believed").isTrue();
+                    assertThat(false).as("a wrong count was accepted").isTrue();
                 } catch (PeerProtocolException e) {
                     assertThat(e).hasMessageContaining("e");
                 }

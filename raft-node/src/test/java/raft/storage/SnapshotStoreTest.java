@@ -77,8 +77,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void segmentsThatASnapshotStandsForAreDroppedAndTheRestIsRecoveredAtEveryPointOfACrash()
-            throws Exception {
+    void compactionDropsOldSegmentsAndSurvivesACrashAtEveryStep() throws Exception {
         Wal.Opened opened = open(disk);
         List<LogWrite> writes = fill(opened.wal());
         int before = segments(disk).size();
@@ -134,7 +133,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void snapshotAheadOfTheLogIsTakenAndTheLogIsVoid() throws Exception {
+    void snapshotAheadOfTheLogReplacesTheLog() throws Exception {
         Wal.Opened opened = open(disk);
         List<LogWrite> writes = new ArrayList<>(fill(opened.wal()));
         Snapshot snapshot = save(opened, 40, 1);
@@ -247,7 +246,7 @@ final class SnapshotStoreTest {
         MemoryDisk crashed = other.copy();
         assertThat(open(crashed).recovered().snapshot()).isNull();
         assertThat(crashed.files.keySet()).noneMatch(file -> file.endsWith(".tmp"));
-        assertThat(store.complete(9, 1)).as("another one than was promised").isNull();
+        assertThat(store.complete(9, 1)).as("not the announced snapshot").isNull();
         store.keep(0, Bytes.wrap(whole.clone()));
         SnapshotFormat.Loaded loaded = store.complete(8, 1);
         assertThat(loaded).isNotNull();
@@ -299,7 +298,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void snapshotThatOvertakesAnUnfinishedOneIsKeptAlone() throws Exception {
+    void newSnapshotReplacesAnUnfinishedOneCompletely() throws Exception {
         Wal.Opened opened = open(disk);
         opened.snapshots().save(8, 1, 0, MEMBERS, inPieces(Bytes.wrap(new byte[5000])));
         save(opened, 9, 1);
@@ -309,7 +308,7 @@ final class SnapshotStoreTest {
         store.keep(0, Bytes.wrap(Arrays.copyOf(longer, 4000)));
         store.keep(0, Bytes.wrap(newer));
         SnapshotFormat.Loaded loaded = store.complete(9, 1);
-        assertThat(loaded).as("nothing of the longer one is left behind it").isNotNull();
+        assertThat(loaded).as("no bytes of the longer snapshot remain").isNotNull();
         assertThat(bytes(loaded.state())).isEqualTo(STATE);
     }
 

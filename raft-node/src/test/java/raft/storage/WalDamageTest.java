@@ -207,7 +207,7 @@ final class WalDamageTest {
     }
 
     @Test
-    void bytesBehindATornTailNeverComeBack() throws Exception {
+    void bytesAfterATornTailNeverComeBack() throws Exception {
         // Record 2 has lost a sector, but 3 and 4 of the same batch reached the disk. The new
         // record 2 has the same size, so the old ones after it would fit.
         MemoryDisk torn = new MemoryDisk();
@@ -254,9 +254,8 @@ final class WalDamageTest {
     }
 
     @Test
-    void leftoversOfAnotherLifeOfTheDiskBlocksAreNoRecords() throws Exception {
-        // The unused part of a short log contains the whole last segment of another one, with a
-        // different salt.
+    void staleDataInRecycledDiskBlocksIsIgnored() throws Exception {
+        // The unused part of a short log contains records of another log, with a different salt.
         MemoryDisk recycled = new MemoryDisk();
         Wal wal = open(recycled).wal();
         wal.append(List.of(hardState(1, "n1")));
@@ -301,9 +300,9 @@ final class WalDamageTest {
     }
 
     /**
-     * Checks that exactly these records are recovered. The node must also remember what it promised
-     * beyond them, even after a second start, until the log is at least as up-to-date again. Until
-     * then, no damaged file may be deleted.
+     * Checks that exactly these records are recovered. Even after a second start, the node must
+     * remember its term, its vote and the last acknowledged entry. Once the log is up-to-date
+     * again, the damaged files must be gone.
      */
     private void assertIsRepaired(MemoryDisk damaged, List<LogWrite> kept) throws Exception {
         Recovered whole = meaning(records);

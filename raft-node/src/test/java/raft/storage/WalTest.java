@@ -82,7 +82,7 @@ final class WalTest {
     }
 
     @Test
-    void aNewTermOrVoteIsDurableTwice() throws Exception {
+    void aNewTermOrVoteIsSyncedInBothLogAndMark() throws Exception {
         Wal wal = open(disk).wal();
         disk.operations.clear();
         wal.append(List.of(hardState(1, "n1")));
@@ -158,7 +158,7 @@ final class WalTest {
 
     /** The thread that prepares spare segments may have been asked twice. */
     @Test
-    void aSpareThatIsPreparedWhileTheLastOneGetsItsNameDoesNotTouchIt() throws Exception {
+    void preparingASpareDoesNotHarmTheOneThatIsBeingRenamed() throws Exception {
         Wal wal = open(disk).wal();
         wal.append(List.of(append(entry(1, 1, 3000))));
         wal.sync();
@@ -179,7 +179,7 @@ final class WalTest {
     }
 
     @Test
-    void aLogThatFindsTheDiskFullGoesOnWhenThereIsSpace() throws Exception {
+    void aLogThatFindsTheDiskFullContinuesWhenThereIsSpace() throws Exception {
         Wal wal = open(disk).wal();
         List<LogWrite> writes = List.of(append(entry(1, 1, 3000)), append(entry(2, 1, 3000)));
         wal.append(writes.subList(0, 1));
@@ -292,7 +292,7 @@ final class WalTest {
     }
 
     @Test
-    void aDataDirectoryIsHeldByOneAndBelongsToOneNode(@TempDir Path folder) throws Exception {
+    void aDataDirectoryIsLockedAndBelongsToOneNode(@TempDir Path folder) throws Exception {
         try (DataDirectory data = DataDirectory.open(folder, "lab", "n1")) {
             assertThat(data.disk().list()).containsExactly("identity", "lock");
             assertThatThrownBy(() -> DataDirectory.open(folder, "lab", "n1"))

@@ -61,7 +61,9 @@ final class BenchCommand implements Runnable {
                             + " that answers immediately.",
             footer = {"Example: raft dev bench harness --quick"})
     static final class Harness implements Callable<Integer> {
-        @Option(names = "--quick", description = "within a minute")
+        @Option(
+                names = "--quick",
+                description = "fewer and shorter rounds; takes less than a minute")
         boolean quick;
 
         @Spec

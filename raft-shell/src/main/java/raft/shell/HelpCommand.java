@@ -23,7 +23,7 @@ final class HelpCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "COMMAND",
-            description = "a command, workloads or faults")
+            description = "a command, 'workloads' or 'faults'")
     List<String> words = List.of();
 
     @Spec

@@ -45,7 +45,10 @@ final class HelpVerb implements Callable<Integer> {
             'help VERB' shows options and examples, 'help faults' all names of faults.
             """;
 
-    @Parameters(arity = "0..*", paramLabel = "VERB", description = "a verb, or workloads")
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "VERB",
+            description = "a verb, 'workloads' or 'faults'")
     List<String> words = List.of();
 
     @Spec

@@ -66,7 +66,7 @@ public final class Main implements Runnable {
                     CompletionCommand.class,
                     HelpCommand.class);
 
-    /** Commands that read all others. */
+    /** Commands that need the definitions of all other commands. */
     private static final Set<Class<?>> READERS = Set.of(CompletionCommand.class, HelpCommand.class);
 
     private static final Set<String> LISTING = Set.of("--help", "-h", "--version", "-V");
@@ -81,9 +81,7 @@ public final class Main implements Runnable {
                 spec.commandLine(), "a command is missing; 'raft test' runs a first test");
     }
 
-    /**
-     * Returns whether "in" or "out" is a terminal. The launcher finds out, because it is faster.
-     */
+    /** Returns whether "in" or "out" is a terminal. The launcher checks this faster than Java. */
     static boolean isTerminal(String stream) {
         return Boolean.getBoolean("raft.terminal." + stream);
     }
@@ -120,9 +118,8 @@ public final class Main implements Runnable {
     }
 
     /**
-     * Returns the commands that this command line needs, because creating all of them takes longer
-     * than most commands run. A named command is created alone. The list of all commands needs only
-     * their names and descriptions.
+     * Creates only the commands that these words need, because creating all of them takes longer
+     * than most commands run. For {@code --help}, their names and descriptions are enough.
      */
     static CommandLine commandLine(Session session, String[] words) {
         String first = words.length == 0 ? "" : words[0];
@@ -143,8 +140,8 @@ public final class Main implements Runnable {
     }
 
     /**
-     * Returns the commands with this name. Returns all if the name is unknown, or if its command
-     * reads the others.
+     * Returns the commands with this name. Returns all if the name is unknown, or if it names one
+     * of {@link #READERS}.
      */
     static List<Class<?>> needed(List<Class<?>> commands, String name) {
         List<Class<?>> named =
@@ -170,7 +167,7 @@ public final class Main implements Runnable {
     }
 
     /**
-     * Returns these commands below {@code raft}.
+     * Returns {@code raft} with these subcommands.
      *
      * @param commands classes of the commands; each replaces an earlier one of the same name
      */
@@ -271,7 +268,7 @@ public final class Main implements Runnable {
         return commandLine;
     }
 
-    /** Tells the session to mixins, which the factory does not create. */
+    /** Passes the session to mixins, which the factory does not create. */
     private static void enterMixins(CommandLine commandLine, Session session) {
         for (Object mixin : commandLine.getMixins().values()) {
             if (mixin instanceof InSession shared) {

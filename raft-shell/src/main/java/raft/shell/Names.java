@@ -119,7 +119,7 @@ public final class Names {
         return names;
     }
 
-    /** Returns the names of recorded runs in 'history list', newest first. */
+    /** Returns the names of the newest runs, as 'history list' shows them. */
     private static List<String> runs(Session session) {
         List<String> names = new ArrayList<>();
         try {

@@ -25,7 +25,7 @@ import java.util.Map;
  */
 @Command(
         name = "shell",
-        description = "Measure how soon the shell's commands answer.",
+        description = "Measure how quickly the shell's commands answer.",
         footer = {
             "",
             "Examples:",
@@ -98,7 +98,7 @@ final class ShellBench extends Verb {
                 new Table()
                         .column("command", false, 100)
                         .column("median ms", true, 90)
-                        .column("most ms", true, 80);
+                        .column("max ms", true, 80);
         try (Session session = new Session(folder, line -> {})) {
             int up = typed(session, "up " + where + " --nodes 5", new FirstWord());
             if (up != 0) {

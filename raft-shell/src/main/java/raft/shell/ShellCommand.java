@@ -32,8 +32,8 @@ import java.util.List;
         description = "Drive and break a cluster by hand, or run a script.",
         footer = {
             "",
-            "A script stops at the first error and returns its exit status. 'try VERB' allows an"
-                    + " error.",
+            "A script stops at the first error and returns its exit status. After 'try VERB', it"
+                    + " continues even if the verb fails.",
             "",
             "Examples:",
             "  ./raft shell",
@@ -97,7 +97,7 @@ final class ShellCommand extends Verb {
         }
     }
 
-    /** Returns whether a script must see this event. It does not see elections, for example. */
+    /** Returns whether an event reports a problem. Scripts print only these events. */
     private static boolean isComplaint(String line) {
         return line.contains("record") || line.contains("INVARIANT") || line.contains("failed");
     }

@@ -15,8 +15,8 @@ final class Suggestions {
     private static final int MOST = 3;
 
     /**
-     * Former names, and names in other tools. An option can have several new names; a command has
-     * at most one of them.
+     * Former names, and names in other tools. An option can map to several names, separated by
+     * spaces; only those that the command has are suggested.
      */
     private static final Map<String, String> ELSEWHERE =
             Map.ofEntries(
@@ -129,7 +129,7 @@ final class Suggestions {
         return word.length() >= 2 && name.startsWith(word);
     }
 
-    /** Returns the number of letters to add, remove, change or swap with their neighbour. */
+    /** Returns the edit distance. Swapping two adjacent letters counts as one edit. */
     static int distance(String one, String other) {
         int[][] cost = new int[one.length() + 1][other.length() + 1];
         for (int i = 0; i <= one.length(); i++) {
@@ -207,7 +207,7 @@ final class Suggestions {
                     .toList();
         }
         List<String> near = of(spec, word);
-        // "cluster status", for example: a command that stands alone.
+        // The word may be a top-level command, as in "sim status".
         return near.isEmpty()
                         && !command.getSubcommands().isEmpty()
                         && !isRoot

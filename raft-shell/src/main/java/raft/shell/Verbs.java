@@ -98,7 +98,7 @@ public final class Verbs {
         return commandLine(session, "");
     }
 
-    /** Returns the commands that a line needs which starts with {@code verb}. */
+    /** Returns the commands needed to run a line that starts with {@code verb}. */
     static CommandLine commandLine(Session session, String verb) {
         List<Class<?>> commands =
                 Stream.concat(Main.COMMANDS.stream(), ALL.stream())

@@ -76,7 +76,7 @@ final class WatchCommand extends Verb {
             return watch(terminal, session());
         }
         String cluster = what == null ? onlyCluster() : runningCluster(what);
-        // A session of its own neither replaces the shell's cluster nor becomes the latest run.
+        // A separate session keeps the shell's cluster and the latest run unchanged.
         Path folder = Files.createTempDirectory("raft-watch");
         try (Session own = new Session(folder, line -> {})) {
             own.setColour(session().isColour());
@@ -107,7 +107,10 @@ final class WatchCommand extends Verb {
         return ClusterCommand.others().stream().filter(other -> !other.isLeftBehind()).toList();
     }
 
-    /** Waits until all nodes of a cluster have started, because only those would be shown. */
+    /**
+     * Waits until all nodes of a cluster have started, because a node that starts later would not
+     * be shown.
+     */
     private static void awaitAllNodes(String run) throws InterruptedException {
         for (int i = 0; i < START_SECONDS; i++) {
             boolean starting =
@@ -159,7 +162,7 @@ final class WatchCommand extends Verb {
         return null;
     }
 
-    /** Returns the path of a recorded run, because the new session has no runs. */
+    /** Returns the path of a recorded run, because the temporary session cannot find it by name. */
     private String recorded(String word) throws IOException {
         if (word.matches("-?[0-9]+") || Files.exists(Path.of(word))) {
             return word;

@@ -53,22 +53,21 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 /**
- * {@code ./raft why}: the operations that contradict each other, what the cluster did, and for runs
- * that can be repeated, how it came about.
+ * {@code ./raft why}: shows the operations that contradict each other and what the cluster did. For
+ * a run that can be repeated, it also shows what led to the violation.
  */
 @Command(
         name = "why",
         mixinStandardHelpOptions = true,
         header = "Explain a violation",
         description =
-                "Explain a violation: what went wrong, what the cluster did, and how it came"
-                        + " about.",
+                "Explain a violation: what went wrong, what the cluster did, and what led to it.",
         footer = {"Examples:", "  ./raft why", "  ./raft why latest --save stale-read"})
 public final class WhyCommand implements Callable<Integer> {
     private static final int EVENTS_SHOWN = 40;
     private static final int STORY_LINES = 8;
 
-    /** The newest violation is searched among this many runs. */
+    /** Number of recent runs in which to look for a violation. */
     private static final int RUNS_SEARCHED = 500;
 
     @Parameters(
@@ -170,7 +169,7 @@ public final class WhyCommand implements Callable<Integer> {
         return RunFiles.started(searched.folder()).compareTo(recorded.started()) > 0;
     }
 
-    /** Explains a failure of a search, which has saved only how to repeat it. */
+    /** Explains a failure of 'sim run' by repeating it, because no history was saved. */
     private int explain(CampaignFolder.Newest found) {
         CampaignFolder.Failure failure = found.failure();
         if (histories.json()) {
@@ -192,7 +191,7 @@ public final class WhyCommand implements Callable<Integer> {
         return again.execute(words.subList(1, words.size()).toArray(String[]::new));
     }
 
-    /** Returns whether the run ended without a verdict on the system, for reasons of its own. */
+    /** Returns whether the run ended with an error of the lab or with too little evidence. */
     private static boolean hasOtherReasons(RunFiles files) {
         return files.isFinished()
                 && List.of(Outcome.ERROR, Outcome.INSUFFICIENT_EVIDENCE).contains(verdict(files));
@@ -332,7 +331,7 @@ public final class WhyCommand implements Callable<Integer> {
         if (!Files.exists(scenario)) {
             return;
         }
-        // Loading a run records it again, which nobody needs here.
+        // Loading a run records it again, so use a temporary folder.
         Path folder = Files.createTempDirectory("raft-why");
         try (Session there = new Session(folder, line -> {})) {
             if (!run(there, "load", scenario.toString()) || !run(there, "goto", "violation")) {

@@ -165,7 +165,7 @@ final class BadHistoriesTest {
     }
 
     @Test
-    void aDamagedIndexIsMadeAnew(@TempDir Path root) throws IOException {
+    void aDamagedIndexIsRebuilt(@TempDir Path root) throws IOException {
         Path run = runIn(root);
         Commands commands = new Commands(root);
         String before = commands.run("history", "list").out();
@@ -215,7 +215,7 @@ final class BadHistoriesTest {
     }
 
     @Test
-    void aFullDiskIsSaidAndNothingHalfIsLeft(@TempDir Path folder) throws Exception {
+    void aFullDiskIsReportedAndLeavesNoPartialFiles(@TempDir Path folder) throws Exception {
         Path disk = smallDisk(folder.resolve("disk"), 512);
         try {
             Path run = runIn(disk);

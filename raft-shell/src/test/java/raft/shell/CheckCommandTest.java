@@ -73,7 +73,7 @@ final class CheckCommandTest {
 
     /** Uses the example class in docs/checker.md, which may have at most 20 lines. */
     @Test
-    void judgesByAModelOfTheUsersFromAJar() throws IOException {
+    void usesACustomModelFromAJar() throws IOException {
         String document = Files.readString(Path.of("../docs/checker.md"));
         int from = document.indexOf("package my;");
         String source = document.substring(from, document.indexOf("```", from));
@@ -108,7 +108,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void sumsUpManyFilesAndEndsAsTheWorst() throws IOException {
+    void sumsUpManyFilesAndExitsWithTheWorstStatus() throws IOException {
         Path valid = file("a.jsonl", VALID);
         Path stale = file("b.jsonl", STALE);
         Path broken = file("c.jsonl", HEADER + "{\"process\":0,\"type\":\"invoke\"");
@@ -127,7 +127,7 @@ final class CheckCommandTest {
      * in every format.
      */
     @Test
-    void foldersAreTheHistoriesInThem() throws IOException {
+    void checksAllHistoriesInAFolder() throws IOException {
         Path store = Files.createDirectories(folder.resolve("store"));
         Path run = Files.createDirectories(store.resolve("b-run"));
         Files.writeString(run.resolve("history.jsonl"), STALE);
@@ -148,7 +148,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void readsStandardInputGzipMarksAndLineEndsOfAllKinds() throws IOException {
+    void readsStandardInputGzipByteOrderMarksAndCrLf() throws IOException {
         InputStream before = System.in;
         try {
             System.setIn(new ByteArrayInputStream(STALE.getBytes(StandardCharsets.UTF_8)));
@@ -191,7 +191,7 @@ final class CheckCommandTest {
         assertThat(out.toString()).contains("the time budget ended after 0.0 s");
     }
 
-    /** A valid verdict on nothing would hide that a test recorded nothing. */
+    /** The verdict "valid" would hide that a test recorded nothing. */
     @Test
     void historyWithoutOperationsIsNotValid() throws IOException {
         assertThat(check(file("empty.jsonl", HEADER))).isEqualTo(2);

@@ -197,7 +197,7 @@ final class CommandRun {
 
     /** Returns the run's folder. Waits until it exists. */
     Path runFolder() throws IOException, InterruptedException {
-        // A second search could fail, because the run renames files meanwhile.
+        // Keep the first result: a second search could fail while the run renames files.
         List<Path> files = new ArrayList<>();
         await("run folder", () -> files.addAll(found("test.json")));
         return files.getFirst().getParent();

@@ -161,7 +161,7 @@ final class CommandTreeTest {
     }
 
     @Test
-    void nodesKeysFaultsAndRunsCompleteWhereAClusterIsUp() {
+    void nodesKeysFaultsAndRunsCompleteIfAClusterIsUp() {
         try (Session session = new Session(folder, line -> {})) {
             PrintWriter nowhere = new PrintWriter(new StringWriter());
             Engine engine = Verbs.engine(session, nowhere, nowhere);

@@ -22,7 +22,7 @@ import java.util.List;
 final class ComposeContainersTest {
     private static final Path EXAMPLE = CommandRun.HOME.resolve("docker/examples/compose");
 
-    /** An image with Perl, because this machine may not reach Debian's own image. */
+    /** The lab's own image, which has Perl. Debian's image would need access to a registry. */
     private static String image = "";
 
     @TempDir private Path folder;
@@ -37,7 +37,7 @@ final class ComposeContainersTest {
     }
 
     @Test
-    void storeOfFilesOutlivesItsFaultsAndOneOfMemoryDoesNot() throws Exception {
+    void storeOnDiskSurvivesKillsAndStoreInMemoryDoesNot() throws Exception {
         CommandRun kept = run("kept", "--time-limit", "12s", "--faults", "kill,pause");
         assertThat(kept.awaitEnd()).as(kept.err() + kept.out()).isZero();
         JsonNode results = kept.json();

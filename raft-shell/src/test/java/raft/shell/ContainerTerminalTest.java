@@ -38,7 +38,7 @@ final class ContainerTerminalTest {
     }
 
     @Test
-    void thePersonsStory() throws Exception {
+    void firstStepsOfANewUser() throws Exception {
         try (Tmux terminal = new Tmux()) {
             terminal.start(100, Map.of("RAFT_SHELL_HISTORY", folder.resolve("lines").toString()));
             terminal.await("raft>");
@@ -70,7 +70,7 @@ final class ContainerTerminalTest {
                     screen ->
                             Tmux.prompt(screen).matches("n\\d t\\d+> stat")
                                     && !Tmux.prompt(screen).startsWith(deposed),
-                    "the line being typed, behind a prompt with the new leader");
+                    "the line being typed, after a prompt with the new leader");
             terminal.press("Tab");
             terminal.press("Enter");
             // The isolated node still names itself as leader, or none if it has stepped down

@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A simulated run saves its coverage in its folder. Many runs also print their sum. */
+/**
+ * A simulated run saves its coverage in its folder. A search over many seeds also prints the total.
+ */
 final class CoverageKeptTest {
     @TempDir private Path root;
 
     @Test
-    void testOnASimulatedClusterKeepsIt() throws IOException {
+    void testOnASimulatedClusterSavesItsCoverage() throws IOException {
         Commands.Ended ended = test();
         JsonNode kept = kept();
         check(kept);
@@ -49,7 +51,7 @@ final class CoverageKeptTest {
     }
 
     @Test
-    void campaignTellsAndKeepsTheSumOfAll() throws IOException {
+    void campaignPrintsAndSavesTheTotalCoverage() throws IOException {
         Commands.Ended ended =
                 new Commands(root).run("sim", "run", "--count", "2", "--time-limit", "5");
         assertThat(ended.status()).as(ended.out()).isZero();

@@ -34,7 +34,7 @@ final class EtcdContainersTest {
     }
 
     @Test
-    void readsThatItAnswersAloneAreFoundAndExplained() throws Exception {
+    void staleSerializableReadsAreFoundAndExplained() throws Exception {
         String options =
                 "--system etcd:reads=serializable --nodes 5 --faults partition --seed 4"
                         + " --time-limit 15s --rate 200 --concurrency 10";

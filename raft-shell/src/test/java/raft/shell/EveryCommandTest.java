@@ -112,9 +112,9 @@ final class EveryCommandTest {
     private static final Map<String, String> ELSEWHERE =
             Map.of(
                     "output", "simulated nodes write no log file",
-                    "dev bench shell", "takes its time",
-                    "doctor", "its status is the machine's; see DoctorCommandTest",
-                    "clean", "takes away what others left",
+                    "dev bench shell", "takes too long",
+                    "doctor", "its status depends on the machine; see DoctorCommandTest",
+                    "clean", "removes the leftovers of other tests",
                     "history open", "opens a browser",
                     "watch", "needs a terminal, see TerminalTest",
                     "serve", "serves until it is ended",

@@ -23,7 +23,7 @@ final class ExampleSystemContainersTest {
     }
 
     @Test
-    void storeOfFilesOutlivesItsKillsAndOneOfMemoryDoesNot() throws Exception {
+    void storeOnDiskSurvivesAKillAndStoreInMemoryDoesNot() throws Exception {
         Path classes = folder.resolve("classes");
         Process build =
                 new ProcessBuilder(

@@ -26,7 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** {@code ./raft history …} on a simulated run whose history has a violation. */
+/** {@code ./raft history …} on an imported history that has a violation. */
 final class HistoryCommandsTest {
     private static final Path BAD = Path.of("../histories/corpus/bad/stale-read.jsonl");
 
@@ -65,7 +65,7 @@ final class HistoryCommandsTest {
     }
 
     @Test
-    void explainTellsWhatNodesBrokeAndHowToSeeItAgain() throws IOException {
+    void whyShowsBrokenRulesAndHowToRepeatTheRun() throws IOException {
         Path run = root.resolve("latest").toRealPath();
         Files.writeString(
                 run.resolve("results.json"),
@@ -90,7 +90,7 @@ final class HistoryCommandsTest {
     }
 
     @Test
-    void explainTellsWhatWasMissingInTheEvidence() throws IOException {
+    void whyShowsWhichEvidenceIsMissing() throws IOException {
         Path run = root.resolve("latest").toRealPath();
         Files.writeString(
                 run.resolve("results.json"),
@@ -101,7 +101,7 @@ final class HistoryCommandsTest {
     }
 
     @Test
-    void explainTellsTheContradictionAndKeepsItForOthers() throws IOException {
+    void whyShowsTheContradictionAndSavesIt() throws IOException {
         Path kept = root.resolve("kept/small");
         assertThat(execute("why", "latest", "--save", kept.toString())).isEqualTo(1);
         assertThat(out).contains("The operations that matter:").contains("process");
@@ -122,7 +122,7 @@ final class HistoryCommandsTest {
         "jepsen-log, JEPSEN_LOG",
         "porcupine, OPERATIONS_JSON"
     })
-    void whatIsExportedAsAHistoryIsReadAsOneAndStillImpossible(String name, HistoryFormat format)
+    void exportedHistoryIsReadBackAndStillAViolation(String name, HistoryFormat format)
             throws IOException {
         Path file = exported(name);
         assertThat(HistoryFormat.detect(file)).isEqualTo(format);
@@ -187,7 +187,7 @@ final class HistoryCommandsTest {
     }
 
     @Test
-    void ofNodesLogsOnlyTheTimeThatWasAskedForIsShown() throws IOException {
+    void nodeLogsAreLimitedToTheRequestedTime() throws IOException {
         Path node = root.resolve("latest").toRealPath().resolve("nodes/n1");
         Files.createDirectories(node);
         Files.writeString(
@@ -230,7 +230,7 @@ final class HistoryCommandsTest {
     }
 
     @Test
-    void aRunDiffersNotFromItself() {
+    void aRunDoesNotDifferFromItself() {
         assertThat(execute("history", "diff", "latest", "latest")).isZero();
         assertThat(out).contains("the same, to the nanosecond");
         assertThat(execute("history", "show", "--stats", "latest")).isZero();
@@ -240,13 +240,13 @@ final class HistoryCommandsTest {
     }
 
     @Test
-    void whatIsMissingIsSaidAndTheRestShown() throws IOException {
+    void missingPartsAreReportedAndTheRestIsShown() throws IOException {
         Path run = root.resolve("latest").toRealPath();
         Files.delete(run.resolve("results.json"));
         assertThat(execute("history", "list")).isZero();
         assertThat(out).contains("unfinished");
         assertThat(execute("why", "latest"))
-                .as("judged again where results are missing")
+                .as("checked again if the results are missing")
                 .isEqualTo(1);
         String text = Files.readString(run.resolve("history.jsonl"));
         Files.writeString(run.resolve("history.jsonl"), text.substring(0, text.length() - 9));

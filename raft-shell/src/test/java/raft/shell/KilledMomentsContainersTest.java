@@ -99,7 +99,7 @@ final class KilledMomentsContainersTest {
     }
 
     @BeforeEach
-    void othersAreHereToo() throws Exception {
+    void createForeignObjects() throws Exception {
         String image =
                 CommandRun.lines(
                                 "docker",
@@ -144,7 +144,7 @@ final class KilledMomentsContainersTest {
     }
 
     @AfterEach
-    void othersGo() throws Exception {
+    void removeForeignObjects() throws Exception {
         if (isRoot()) {
             CommandRun.lines("iptables", "-w", "-F", chain());
             CommandRun.lines("iptables", "-w", "-X", chain());
@@ -230,7 +230,8 @@ final class KilledMomentsContainersTest {
         CommandRun run = CommandRun.test(folder, List.of(), words.toArray(String[]::new));
         moment.await(run);
         String id = run.runId();
-        // List them before the kill. After it, any test that starts a cluster may remove them.
+        // List the objects before the kill. After it, any test that starts a cluster may remove
+        // them.
         List<String> containers = objects("ps", "-a", id);
         List<String> networks = objects("network", "ls", id);
         run.kill();
@@ -240,7 +241,7 @@ final class KilledMomentsContainersTest {
         }
 
         if (moment.compareTo(Moment.PODS_STARTING) >= 0) {
-            assertThat(containers).as("killed while it had them").isNotEmpty();
+            assertThat(containers).as("containers before the kill").isNotEmpty();
         }
         long removed = System.nanoTime();
 

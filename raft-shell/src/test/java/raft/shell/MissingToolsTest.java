@@ -46,7 +46,7 @@ final class MissingToolsTest {
                 });
         server.start();
         address = "http://127.0.0.1:" + server.getAddress().getPort();
-        // Nothing can be installed, so the script has to download.
+        // This fake apt-get always fails, so the script has to download.
         Path installer = folder.resolve("bin/apt-get");
         Files.createDirectories(installer.getParent());
         Files.writeString(installer, "#!/bin/sh\nexit 100\n");

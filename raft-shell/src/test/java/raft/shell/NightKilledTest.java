@@ -62,7 +62,7 @@ final class NightKilledTest {
     }
 
     @AfterEach
-    void nothingGoesOn() {
+    void killStartedProcesses() {
         started.forEach(ProcessHandle::destroyForcibly);
     }
 
@@ -92,7 +92,7 @@ final class NightKilledTest {
     }
 
     @Test
-    void itsTestEndsWithItAndTheSameCommandGoesOn() throws Exception {
+    void killEndsTheRunningTestAndTheSameCommandResumes() throws Exception {
         Process killed = night();
         // Wait until the canary is done and the next test is running.
         await(

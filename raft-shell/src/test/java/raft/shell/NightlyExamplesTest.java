@@ -95,7 +95,7 @@ final class NightlyExamplesTest {
         String timer = Files.readString(PROJECT.resolve("docs/nightly/raft-nightly.timer"));
         for (String unit : List.of(service, timer)) {
             assertThat(unit.lines())
-                    .as("sections, settings, remarks")
+                    .as("only sections, settings and comments")
                     .allMatch(
                             line ->
                                     line.isEmpty()

@@ -33,7 +33,7 @@ final class NothingHappenedContainersTest {
     }
 
     @AfterEach
-    void uselessImageGoes() throws Exception {
+    void removeUselessImage() throws Exception {
         CommandRun.lines("docker", "image", "rm", "-f", IMAGE);
     }
 
@@ -63,7 +63,7 @@ final class NothingHappenedContainersTest {
     }
 
     @Test
-    void runWhoseFaultsDidNothingIsNotGreenAndSaysWhich() throws Exception {
+    void runWhoseFaultsDidNothingIsNotValidAndNamesThem() throws Exception {
         // This needs the usual image, which the first run on a machine builds.
         buildUselessNetImage();
         CommandRun run =

@@ -74,7 +74,7 @@ final class ProgramTestTest {
     }
 
     @Test
-    void aFailureInVirtualTimeIsRepeatedByItsFileUntilTheProgramIsRight() throws IOException {
+    void savedScenarioRepeatsAFailureUntilTheProgramIsFixed() throws IOException {
         Path wrong = folder.resolve("raft.py");
         // Each node answers reads from its own registers.
         Files.writeString(

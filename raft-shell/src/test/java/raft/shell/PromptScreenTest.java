@@ -101,7 +101,7 @@ final class PromptScreenTest {
 
     @ParameterizedTest
     @ValueSource(ints = {60, 80, 200})
-    void anElectionIsToldAboveTheLineThatIsBeingTyped(int columns) throws IOException {
+    void anElectionIsAnnouncedAboveTheLineThatIsBeingTyped(int columns) throws IOException {
         open(columns, "xterm");
         type("up sim --seed 7 --speed 1\r");
         await("is leader in term 1");
@@ -124,7 +124,7 @@ final class PromptScreenTest {
         await("is leader in term 1");
         // In a list, the last name is completed.
         type("partition n1,n\t");
-        await(screen -> screen.contains("n2") && screen.contains("n3"), "what may follow");
+        await(screen -> screen.contains("n2") && screen.contains("n3"), "the completions");
         type("2\r");
         await("fault 1:");
         type("heal 1\r");
@@ -146,7 +146,7 @@ final class PromptScreenTest {
         await("ok  x = 1");
         await(screen -> lastPrompt(screen).endsWith(">"), "the prompt again");
         type("half a li");
-        await(screen -> lastPrompt(screen).endsWith("half a li"), "the begun line");
+        await(screen -> lastPrompt(screen).endsWith("half a li"), "the half-typed line");
         type(CTRL_C);
         await(screen -> lastPrompt(screen).endsWith(">"), "an empty line");
         type("get x\r");
@@ -165,7 +165,7 @@ final class PromptScreenTest {
     }
 
     @Test
-    void aDumbTerminalWorksWithoutALineBelow() throws IOException {
+    void aDumbTerminalWorksWithoutAStatusLine() throws IOException {
         open(80, "dumb");
         type("up sim --nodes 3 --seed 7 --speed 0\r");
         await("is leader in term 1");
@@ -185,11 +185,11 @@ final class PromptScreenTest {
         assertThat(Files.readString(folder.resolve("lines"))).contains("tour");
         open(80, "xterm");
         type("\u0010");
-        await(screen -> lastPrompt(screen).endsWith("tour"), "the line from before");
+        await(screen -> lastPrompt(screen).endsWith("tour"), "the previous line");
     }
 
     @Test
-    void linesThatCannotBeKeptAreSaidOnce() throws IOException {
+    void shellWorksIfItsHistoryCannotBeSaved() throws IOException {
         Files.createDirectory(folder.resolve("lines"));
         virtual = ScreenTerminal.withTerminal("test", "xterm", 80, 24);
         session = new Session(folder, line -> {});

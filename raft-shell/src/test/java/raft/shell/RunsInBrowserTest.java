@@ -122,7 +122,7 @@ final class RunsInBrowserTest {
     }
 
     @Test
-    void aRunIsOpenedFromTheListAndFromTheMatrixAndOneComesBack() {
+    void listAndMatrixLinkToRunsAndRunsLinkBack() {
         browser.find("#list tbody a").click();
         browser.until("document.documentElement.dataset.ready === 'true' && window.raft");
         assertThat(browser.url()).contains("/stale/").endsWith("/");

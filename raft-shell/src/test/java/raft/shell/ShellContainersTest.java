@@ -122,7 +122,7 @@ final class ShellContainersTest {
     }
 
     @Test
-    void whoHangsIsNamedAndTheOthersAnswer() {
+    void hangingNodesAreNamedAndTheOthersAnswer() {
         Session person = session();
         typed(person, "up docker --nodes 5", "put x 1", "pause n4; pause n5");
         JsonNode seen = object(person, "status");
@@ -142,7 +142,7 @@ final class ShellContainersTest {
     }
 
     @Test
-    void aSecondShellReadsAndWritesWhatTheFirstHasUp() throws Exception {
+    void aSecondShellCanUseTheClusterOfTheFirst() throws Exception {
         CommandRun first = shell("first", List.of());
         first.type("up docker --nodes 3");
         first.await("cluster", () -> first.said().contains("is leader in term"));
@@ -172,7 +172,7 @@ final class ShellContainersTest {
     /** Any other test that starts a cluster would remove the leftovers too early. */
     @Tag("apart")
     @Test
-    void whatAKilledShellLeftIsSaidByTheNextAndRemovedWithItsFaults() throws Exception {
+    void nextShellReportsAndRemovesTheLeftoversOfAKilledOne() throws Exception {
         CommandRun killed = shell("killed", List.of());
         killed.type("up docker --nodes 3\npartition n1\npackets loss 10%");
         killed.await("faults", () -> killed.said().contains("fault 2"));
@@ -224,7 +224,7 @@ final class ShellContainersTest {
      * the engine.
      */
     @Test
-    void anEngineThatDiesIsOneSentenceAndNotTheEndOfTheShell() throws Exception {
+    void shellReportsADeadEngineAndContinues() throws Exception {
         CommandRun run;
         try (Relay relay = new Relay(folder.resolve("engine.sock"))) {
             run = shell("relayed", List.of("DOCKER_HOST=unix://" + folder.resolve("engine.sock")));
@@ -241,7 +241,7 @@ final class ShellContainersTest {
     }
 
     @Test
-    void whereNoEngineAnswersTheShellSaysSoInASentence() throws Exception {
+    void missingEngineIsReportedInOneSentence() throws Exception {
         CommandRun run =
                 CommandRun.start(
                         folder.resolve("none"),

@@ -81,7 +81,7 @@ final class ShellTest {
     void aRequestWithoutANodeWaitsForTheNextLeader() {
         assertThat(script("up sim --seed 11", "kill leader", "put x 1", "get x")).isZero();
         assertThat(out.toString()).contains("ok  x = 1").contains("term 2");
-        // A request for a certain node tells what this node answers.
+        // A request to a named node does not wait for a leader.
         assertThat(script("kill leader", "put x 2 --node n1")).isNotZero();
         assertThat(out.toString()).contains("failed  it certainly did not happen");
     }
@@ -104,7 +104,7 @@ final class ShellTest {
      * announces that there are two leaders. A longer election timeout leaves time to look.
      */
     @Test
-    void bothLeadersOfASplitAreToldAndLongTimeoutsLeaveTimeToLook() {
+    void twoLeadersAreAnnouncedAndLongTimeoutsLeaveTimeToLook() {
         List<String> told = new CopyOnWriteArrayList<>();
         session.setAnnounce(told::add);
         assertThat(
@@ -123,7 +123,7 @@ final class ShellTest {
     }
 
     @Test
-    void theStaleSuffixOfADeposedLeaderIsCutOff() {
+    void theStaleSuffixOfADeposedLeaderIsTruncated() {
         assertThat(script("tour stale-leader")).isZero();
         assertThat(out.toString())
                 .contains("the logs differ from index")
@@ -132,7 +132,7 @@ final class ShellTest {
     }
 
     @Test
-    void timeGoesBackAndTheSameHappensAgain() {
+    void gotoReturnsToAnEarlierEvent() {
         assertThat(script("up sim --nodes 3 --seed 7", "wait 500ms", "goto #20", "why n1.term"))
                 .isZero();
         assertThat(out.toString()).contains("at #20,");
@@ -201,7 +201,7 @@ final class ShellTest {
     }
 
     @Test
-    void theFirstMessageToArriveCanBeNamedByThatAlone() {
+    void nextMeansTheFirstPendingMessage() {
         assertThat(script("up sim --nodes 3 --seed 7", "goto #20", "pending")).isZero();
         String first =
                 afterLast("raft> pending")
@@ -218,7 +218,7 @@ final class ShellTest {
      * Another shell moves the link "latest" to its own run, but this shell shows its own history.
      */
     @Test
-    void historyIsOnesOwnAlsoWhereAnotherShellBeganLater() {
+    void shellShowsItsOwnHistoryEvenIfAnotherStartedLater() {
         assertThat(script("up sim --seed 7", "put mine 1")).isZero();
         try (Session other = new Session(folder, line -> {})) {
             PrintWriter nowhere = new PrintWriter(new StringWriter());
@@ -231,7 +231,7 @@ final class ShellTest {
     }
 
     @Test
-    void aSessionWrittenAsAFileGoesOnWhereItWasLeft() {
+    void aLoadedSessionContinuesWhereItWasSaved() {
         String file = folder.resolve("found.json").toString();
         assertThat(
                         script(
@@ -274,7 +274,7 @@ final class ShellTest {
     }
 
     @Test
-    void whoKeepsGoingAlsoDoesWithinALine() {
+    void keepGoingAlsoAppliesWithinALine() {
         assertThat(engine().script(List.of("get x; tour"), true, false)).isEqualTo(254);
         assertThat(out.toString()).contains("no cluster is up").contains("figure-8");
     }

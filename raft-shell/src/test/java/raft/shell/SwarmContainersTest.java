@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 
 /**
  * Runs a night and a search for seeds on a Swarm of two engines. One engine dies in the middle. The
- * verdicts are those of one machine.
+ * verdicts must be the same as on a single machine.
  */
 @Tag("containers")
 @Tag("apart")

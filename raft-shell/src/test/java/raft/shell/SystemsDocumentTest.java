@@ -27,7 +27,7 @@ final class SystemsDocumentTest {
     @TempDir private Path folder;
 
     @Test
-    void everyPieceOfJavaInTheDocumentIsOfTheExample() throws IOException {
+    void allJavaInTheDocumentComesFromTheExample() throws IOException {
         String source = withoutIndentation(Files.readString(EXAMPLE));
         List<String> pieces =
                 Pattern.compile("(?s)```java\n(.*?)```")

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code ./raft} in a real terminal, on simulated nodes whose time passes. */
+/** {@code ./raft} in a real terminal, on simulated nodes that run in real time. */
 @Tag("terminal")
 final class TerminalTest {
     @TempDir Path folder;
@@ -34,7 +34,7 @@ final class TerminalTest {
     }
 
     @Test
-    void thePersonsStory() throws Exception {
+    void firstStepsOfANewUser() throws Exception {
         try (Tmux closed = terminal) {
             assertThat(closed).isNotNull();
             open(100, Map.of());
@@ -113,7 +113,7 @@ final class TerminalTest {
             terminal.await("╔══");
             terminal.press("C-c");
             terminal.await(s -> Tmux.prompt(s).contains(">"), "the prompt");
-            // The screen of before is back, and typed text is visible again.
+            // The previous screen is back, and typed text is visible again.
             assertThat(terminal.screen()).contains("is leader in term 1").doesNotContain("╔══");
             terminal.await(
                     s -> s.lines().toList().getLast().contains("no active faults"),
@@ -161,7 +161,7 @@ final class TerminalTest {
     }
 
     @Test
-    void linesThatCannotBeKeptAreSaidAndNothingElseHappens() throws Exception {
+    void shellWarnsAndContinuesIfItsHistoryCannotBeSaved() throws Exception {
         Path blocked = Files.writeString(folder.resolve("file"), "");
         try (Tmux closed = terminal) {
             assertThat(closed).isNotNull();

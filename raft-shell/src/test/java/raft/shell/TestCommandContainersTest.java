@@ -37,7 +37,7 @@ final class TestCommandContainersTest {
      * support.
      */
     @Test
-    void planOfOneKindOfClusterIsCarriedOutByTheOther() throws Exception {
+    void planSavedByOneKindOfClusterRunsOnTheOther() throws Exception {
         Path ours = folder.resolve("plan.json");
         Files.writeString(
                 ours,
@@ -81,7 +81,7 @@ final class TestCommandContainersTest {
     }
 
     @Test
-    void rightNodesUnderAllFaultsAreValidAndEverythingIsSaved() throws Exception {
+    void correctNodesUnderTheUsualFaultsAreValidAndEverythingIsSaved() throws Exception {
         JsonNode results =
                 CommandRun.results(
                         folder, 0, "--seed 7 --time-limit 25s --rate 100 --concurrency 30");

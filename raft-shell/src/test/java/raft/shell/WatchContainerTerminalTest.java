@@ -24,7 +24,7 @@ final class WatchContainerTerminalTest {
     }
 
     @Test
-    void aRunningTestIsWatchedAndGoesOn() throws Exception {
+    void watchingARunningTestDoesNotDisturbIt() throws Exception {
         CommandRun test =
                 CommandRun.test(
                         folder,

@@ -138,8 +138,8 @@ class Check {
     }
 
     /**
-     * Judges part by part until one is proven impossible. If the general search withdraws an
-     * accusation, the parts that were skipped because of it are judged after all.
+     * Checks the parts until one is proven impossible. If the general search refutes a suspected
+     * violation, the check continues with the remaining parts.
      */
     private Verdict judgeAll(List<Part> parts) {
         Set<Part> left = new LinkedHashSet<>(parts);
@@ -274,10 +274,12 @@ class Check {
      *
      * <p>If the operations that contradict each other are known, no confirmation is needed. If only
      * the register search found the violation, the general search must find it too, because it uses
-     * none of the reductions for registers. The whole part may be too wide for it. So it checks the
-     * smallest sub-history that the explainer finds: if that is impossible, the whole part is.
+     * none of the reductions for registers. The whole part may be too hard for the general search,
+     * so it first checks the smallest sub-history that the explainer finds. If that is impossible,
+     * so is the whole part.
      *
-     * <p>Without a confirmation, the general search checks the whole part and its outcome counts.
+     * <p>If that does not confirm the violation, the general search checks the whole part and
+     * decides.
      */
     private Outcome confirmed(Race.Judged judgedPart, Impossible impossible) {
         Part part = judgedPart.part();
@@ -304,7 +306,7 @@ class Check {
                 return accusation;
             }
         } catch (Meter.Spent | OutOfMemoryError e) {
-            // A plain contradiction stays certain without its explanation.
+            // A violation that needs no confirmation is certain even without an explanation.
             if (plain) {
                 return UNEXPLAINED;
             }
@@ -323,7 +325,7 @@ class Check {
                 register, gauge, options.traced(), options.ways(), options.firstWidth());
     }
 
-    /** The outcome of a general search, and the search as it ended. */
+    /** The outcome of a general search, and the search in its final state. */
     record Walk(Outcome outcome, GeneralSearch search) {}
 
     /** Runs the general search with a beam, and widens the beam until the outcome is certain. */

@@ -15,23 +15,26 @@ enum Contradiction {
     HAD_BEEN_OVERWRITTEN,
     /** Two cas that both replaced the only write of a value. */
     BOTH_TOOK_THE_SAME_VALUE,
-    /** A cas that expected a value which only came after it. */
+    /**
+     * A cas in a cycle: its expected value can only come from its own result, through other cas.
+     */
     COULD_ONLY_COME_FROM_ITSELF,
-    /** An operation, and one that must come first but began after the other had ended. */
+    /** An operation, and a second one that must precede it but began after it had ended. */
     ENDED_TOO_EARLY,
     /**
-     * Operations on two values: the first to end on one, the last to begin on the other, the first
-     * to end on the other, the last to begin on the first one.
+     * Two blocks a and b (see {@link UniqueValues}) must each come before the other. The operations
+     * are the first to end in a, the last to begin in b, the first to end in b, and the last to
+     * begin in a.
      */
     STAND_APART,
 
     // ---- sets and lists
 
-    /** A read found an element that nobody had begun to add. */
+    /** A read found an element that no client had begun to add. */
     WAS_NEVER_ADDED,
-    /** A read has an element more often than these appends added it. */
+    /** A read that has an element too often, and the appends of that element. */
     HOLDS_IT_TOO_OFTEN,
-    /** Two reads of which neither has all elements of the other. */
+    /** Two reads, neither of which extends the other. */
     DO_NOT_EXTEND_EACH_OTHER,
 
     // ---- counters
@@ -47,7 +50,7 @@ enum Contradiction {
 
     // ---- queues
 
-    /** A dequeue returned an element that nobody had begun to enqueue. */
+    /** A dequeue returned an element that no client had begun to enqueue. */
     WAS_NEVER_ENQUEUED,
     /** Two dequeues of one element. */
     WAS_TAKEN_TWICE,
@@ -62,7 +65,7 @@ enum Contradiction {
     WAS_HELD,
     /** A release by a process that did not hold the lock. */
     RELEASED_WITHOUT_HOLDING,
-    /** A release, and the acquire that got another token. */
+    /** A release with a wrong token, and the acquire that returned the right one. */
     NAMED_ANOTHER_TOKEN,
     /** Two acquires of one holder that got different tokens. */
     GOT_ANOTHER_TOKEN,

@@ -26,7 +26,7 @@ import java.util.PriorityQueue;
  *
  * <p>This is a scheduling problem. The ranks are time slots, and the changes are jobs of length one
  * with release times and deadlines. "Earliest deadline first" fills the slots whenever that is
- * possible. Of equal deadlines, the change that ended first goes first. This respects real time
+ * possible. If deadlines are equal, the change that ended first goes first. This respects real time
  * between two changes, because the earlier change never has a later release time or a later
  * deadline.
  *
@@ -205,8 +205,8 @@ final class Counters {
                 return new Impossible(0, null, new int[0]);
             }
             if (rank > known && part.crashed(job)) {
-                // No total includes this change. All others that are left have crashed too: they
-                // come last.
+                // No total includes this change. Crashed changes are scheduled last, so all
+                // remaining ones have crashed too.
                 break;
             }
             stage[job] = (int) (2 * rank - 1);
@@ -233,7 +233,8 @@ final class Counters {
                 first = i;
             }
         }
-        // If two changes returned the same total, enough changes may have begun all the same.
+        // If two changes returned the same total, a rank can stay empty although enough changes had
+        // begun.
         return begun(first) < ranks[first]
                 ? impossible(Contradiction.COUNTS_TOO_MANY, first)
                 : new Impossible(0, null, new int[0]);

@@ -25,7 +25,7 @@ import java.util.function.IntFunction;
  * dead end only many operations later.
  *
  * <p>The reductions are those of {@link GeneralSearch}: a pure operation is placed as soon as it
- * fits, of equal operations the one that ends first is placed first, and a crashed operation is
+ * fits, equal operations are placed in the order in which they end, and a crashed operation is
  * placed only if it changes the state.
  *
  * <p>All operations, including crashed ones, are tried in the order of their invocations. Trying

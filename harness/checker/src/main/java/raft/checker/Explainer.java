@@ -54,7 +54,7 @@ final class Explainer {
 
     private static final int STATES_MOST = 5;
 
-    /** Time limit for the general search of the smallest sub-history, if it must confirm it. */
+    /** Time limit for confirming the smallest sub-history with the general search. */
     private static final double CONFIRM_SECONDS = 1;
 
     /** The same limit if the search only adds details to the explanation. */
@@ -120,8 +120,8 @@ final class Explainer {
      * that contradict each other are known, or if the general search finds the sub-history
      * impossible too.
      *
-     * @param sub the general search's outcome for the sub-history. It is the original outcome if
-     *     that needs no confirmation or if the sub-history is too large to show
+     * @param sub the original outcome if its culprits are known; otherwise the general search's
+     *     outcome for the sub-history
      */
     record Explained(Verdict.Explanation why, Outcome sub) {
         boolean confirmed() {
@@ -136,7 +136,7 @@ final class Explainer {
         try {
             start = around(impossible, new Sub(all, impossible.atEvent()));
         } catch (Meter.Spent e) {
-            // Continue without it. The steps below notice that the time is over and report it.
+            // Start from the whole part instead. The steps below notice that the time is over.
         }
         Sub least = smaller(start == null ? cut(all, impossible.atEvent()) : start);
         Impossible said = said(impossible, least);
@@ -216,7 +216,7 @@ final class Explainer {
         return part.events()[atEvent] >> 1;
     }
 
-    /** Returns the operations that came last before a dead end, in one order that leads there. */
+    /** Returns the last operations of one order that leads to the dead end. */
     private BitSet latest(Part small, Verdict.@Nullable DeadEnd deadEnd) {
         BitSet latest = new BitSet();
         if (deadEnd != null && !deadEnd.possible().isEmpty()) {
@@ -316,8 +316,8 @@ final class Explainer {
     // ---- reductions
 
     /**
-     * Cuts off all events after the shortest beginning that is impossible. Often that ends where
-     * the search got stuck. It can be longer, because the search also knew the answers of
+     * Cuts off all events after the shortest prefix that is impossible. That prefix often ends
+     * where the search got stuck. It can be longer, because the search also knew the answers of
      * operations that were still open there.
      */
     private Sub cut(BitSet all, int stuckAt) {
@@ -333,7 +333,7 @@ final class Explainer {
                 }
             }
         } catch (Meter.Spent e) {
-            // Keep the rest: a shorter beginning is not proven impossible.
+            // Time is over. Use the shortest prefix that is known to be impossible.
         }
         return withoutLater(new Sub(all, high));
     }
@@ -377,8 +377,8 @@ final class Explainer {
     }
 
     /**
-     * Adds the producers of all values that the operations need, including the needs of those
-     * producers.
+     * Adds the producers of all values that the operations need, and repeats this for the added
+     * operations.
      */
     private void addProducers(BitSet in) {
         if (registerPart == null) {
@@ -480,7 +480,7 @@ final class Explainer {
         return sub;
     }
 
-    /** Throws when the explainer's time is over; for loops without a partial result. */
+    /** Throws if the explainer's time is over. Used in loops that have no partial result. */
     private void tick() {
         if ((++steps & 255) == 0 && !timeLeft()) {
             throw new Meter.Spent();
@@ -795,11 +795,11 @@ final class Explainer {
             case OVERTOOK -> overtook(where, c[0], c[1], c[2], c[3]);
             case WAS_NOT_EMPTY ->
                     whole(where, c[0])
-                            + ", but something was in it all the time: what came by "
+                            + ", but the queue was never empty: it held the element of "
                             + Arrays.stream(c)
                                     .skip(1)
                                     .mapToObj(enqueue -> name(where, enqueue))
-                                    .collect(Collectors.joining(", then by "))
+                                    .collect(Collectors.joining(", then that of "))
                             + ".";
             case WAS_HELD -> held(where, c[0], c[1], c[2]);
             case RELEASED_WITHOUT_HOLDING ->
@@ -808,7 +808,7 @@ final class Explainer {
                     whole(where, c[0])
                             + ", but "
                             + whole(where, c[1])
-                            + ", and that is the token by which it held the lock.";
+                            + ", so the release named the wrong token.";
             case GOT_ANOTHER_TOKEN ->
                     whole(where, c[0])
                             + ", but "
@@ -818,7 +818,7 @@ final class Explainer {
                     whole(where, c[0])
                             + ", but "
                             + whole(where, c[1])
-                            + " and must have come first; tokens grow.";
+                            + " and must have come first. Tokens must grow.";
             case WAS_WRITTEN_ONLY_LATER ->
                     whole(where, c[0])
                             + ", but every write of "
@@ -836,12 +836,12 @@ final class Explainer {
                     whole(where, c[0])
                             + ", but the value it expected, "
                             + wanted(where, c[0])
-                            + ", came only from what followed it.";
+                            + ", could only come from its own result.";
             case DO_NOT_EXTEND_EACH_OTHER ->
                     whole(where, c[1])
-                            + ", which does not contain everything that "
+                            + ", but "
                             + name(where, c[0])
-                            + " had found, nor the other way round.";
+                            + " disagrees: neither answer extends the other.";
             case ENDED_TOO_EARLY -> endedTooEarly(where, c[0], c[1]);
             case STAND_APART -> apart(where, c);
         };
@@ -869,7 +869,7 @@ final class Explainer {
                         + between(where, first, second)
                         + " before "
                         + name(where, second)
-                        + " began, and yet that must have come first.";
+                        + " began, although the latter must have come first.";
     }
 
     private String neverAdded(Part where, int read) {
@@ -903,7 +903,7 @@ final class Explainer {
         return (count == 1 ? "1 change by " : count + " changes by ") + change(where);
     }
 
-    /** Returns by how much each change changes the counter. */
+    /** Returns the amount that each change adds to the counter. */
     private String change(Part where) {
         for (int i = 0; i < where.operationCount(); i++) {
             if (!pureIn(where, i)) {
@@ -987,7 +987,7 @@ final class Explainer {
                         + value
                         + " was not written again: "
                         + name(where, producer)
-                        + " was the last to do so and had ended before that began.";
+                        + " wrote it last and had ended before the newer change began.";
     }
 
     private String apart(Part where, int[] c) {
@@ -999,7 +999,7 @@ final class Explainer {
                         + between(where, c[2], c[3])
                         + " before it began";
         if (c[0] < 0) {
-            return so + ", and nobody brought the initial value back.";
+            return so + ", and no client wrote the initial value again.";
         }
         if (c[1] == c[2]) {
             return so
@@ -1018,7 +1018,7 @@ final class Explainer {
                 + " before "
                 + name(where, c[1])
                 + " began. Each value was written only once, so the first and the third of these"
-                + " belong together, wholly before or wholly after the other two.";
+                + " must both come before the other two, or both after them.";
     }
 
     private String stuck(Part small, Verdict.DeadEnd deadEnd) {
@@ -1053,7 +1053,7 @@ final class Explainer {
         }
         if (!open.isEmpty()) {
             int more = open.size() - LISTED_MOST;
-            out.append(", whether or not what was still open had taken effect (");
+            out.append(", whether or not the open operations had taken effect (");
             out.append(String.join("; ", more > 0 ? open.subList(0, LISTED_MOST) : open));
             out.append(more > 0 ? "; and " + more + " more)" : ")");
         }

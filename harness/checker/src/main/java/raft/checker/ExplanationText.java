@@ -40,8 +40,8 @@ public final class ExplanationText {
                     "Before event "
                             + end.at().index()
                             + (end.possibleCount() == 1
-                                    ? " ended, only this state was possible:"
-                                    : " ended, only these states were possible:"));
+                                    ? ", only this state was possible:"
+                                    : ", only these states were possible:"));
             for (Verdict.Possible possible : end.possible()) {
                 lines.addAll(hanging(possible.state() + "  ", way(possible.order())));
             }

@@ -31,18 +31,18 @@ import java.util.Set;
  * <ul>
  *   <li><em>Eager pure operations</em>: a pure operation is placed as soon as it fits. It changes
  *       no state, so whatever can follow without it can also follow with it.
- *   <li><em>Twins</em>: of equal pending operations, only the one that completes first is placed.
- *       If a linearization places the other one first, the two can be swapped, because both were
- *       already invoked.
+ *   <li><em>Twins</em>: among equal pending operations, only the one that completes first is
+ *       placed. If a linearization places the other one first, the two can be swapped, because both
+ *       were already invoked.
  *   <li><em>Crashed operations</em> are counted by class, where a class is a set of equal
  *       operations. They are never pending. Each use takes the oldest one of the class. A crashed
  *       operation that would not change the state is not used.
  * </ul>
  *
- * <p>One more reduction is only for registers and must be requested. It uses a crashed operation
- * only if a pending operation observes its value, directly or through a crashed cas. This loses
- * nothing: a value that is overwritten unobserved need not have been written, and a value that is
- * observed later can be written later.
+ * <p>One more reduction is optional and works only for registers. It uses a crashed operation only
+ * if a pending operation observes its value, directly or through a crashed cas. This loses nothing:
+ * a value that is overwritten unobserved need not have been written, and a value that is observed
+ * later can be written later.
  *
  * <p>A refused cas is the exception, because a crashed write may have changed the value unobserved
  * at just that moment. If no pending operation explains the refusal, the search tries the latest
@@ -185,8 +185,7 @@ final class GeneralSearch {
         slotUsed[slot] = false;
         if (states.stateCount() > compactAbove || states.classCount() > compactAbove) {
             compact();
-            // If much is left, wait longer for the next compaction, so that the cost per step stays
-            // low.
+            // If many states remain, compact less often, so that the cost per step stays low.
             compactAbove = COMPACT_ABOVE + 4 * Math.max(states.stateCount(), states.classCount());
         }
         if (observed != null
@@ -246,18 +245,19 @@ final class GeneralSearch {
     }
 
     /**
-     * Handles the completion of a refused cas. Only if no pending operation explains it, this tries
-     * crashed operations that no operation observes, and takes the refusal on trust.
+     * Handles the completion of a refused cas. If no configuration explains the refusal yet, this
+     * takes it on trust and also tries the latest crashed operations.
      */
     private void explainRefusal(int word, long bit) {
         if (next.count() > 0) {
-            // Do not keep the trusting configurations as well: they would crowd out the others.
+            // The refusal is explained. Drop the configurations that would need trust, or they
+            // would crowd out the others.
             dropped |= open.count() > 0;
             return;
         }
         int untried = open.count();
-        // Trusting configurations can always continue, so add them first: they must not be crowded
-        // out.
+        // Configurations that rely on trust can always continue. Add them first, while the beam
+        // still has room.
         trust(untried, word, bit);
         int most = next.count() + (width > 0 ? Math.max(1, width / 2) : Integer.MAX_VALUE / 2);
         for (int i = 0; i < untried && gauge.step(); i++) {

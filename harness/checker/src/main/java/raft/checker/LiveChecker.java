@@ -28,17 +28,17 @@ import java.util.Map;
  * nothing; see {@link GeneralSearch}. A read of a value that was certainly overwritten is found at
  * once, without a search; see {@link Overwrites}.
  *
- * <p>A violation is certain. If the beam had to drop configurations, a dead end proves nothing. The
- * verdict is then {@link Verdict.Unknown}, and the recorded history must be checked afterwards with
- * {@link Checker#check}.
+ * <p>A reported violation is certain. If the beam had to drop configurations, a dead end proves
+ * nothing. The verdict is then {@link Verdict.Unknown}, and the recorded history must be checked
+ * afterwards with {@link Checker#check}.
  *
  * <p>Not thread-safe.
  */
 public final class LiveChecker {
     /**
      * Beam width for registers. With 20 processes and crashing operations, a width of 64 fails
-     * sooner or later. This width costs 15 µs of CPU time per operation there, and nothing if fewer
-     * operations are open.
+     * sooner or later. In such a history, this width costs 15 µs of CPU time per operation. With
+     * few open operations, it costs nothing extra.
      */
     private static final int REGISTER_WIDTH = 512;
 
@@ -346,7 +346,7 @@ public final class LiveChecker {
             case SPENT -> lose(track, end.event, "the " + meter.what() + " budget ended");
             case STUCK -> {
                 if (track.search.dropped()) {
-                    lose(track, end.event, "the beam of " + width + " was too narrow");
+                    lose(track, end.event, "a search limited to " + width + " orders got stuck");
                 } else {
                     violated = track;
                     deadEnd = end.event;
@@ -443,7 +443,7 @@ public final class LiveChecker {
                         + end.index()
                         + "), which saw "
                         + end.value()
-                        + "; just before it only "
+                        + "; just before that, only "
                         + String.join(" or ", track.search.possibleStates(5))
                         + " was possible. These are the latest events; some may not matter.",
                 latest);

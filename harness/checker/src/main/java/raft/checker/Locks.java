@@ -36,7 +36,7 @@ final class Locks {
         int release = NONE;
         int to = Places.NEVER;
 
-        /** The acquire that returned the token, or the first one if no token is known. */
+        /** The acquire that returned the token, or the latest acquire if no token is known. */
         int tokenFrom;
 
         Section(int acquire, int from) {
@@ -110,7 +110,7 @@ final class Locks {
         }
         if (token(section.tokenFrom) instanceof Value.Int(long token)
                 && !Models.isToken(call.value(), token)) {
-            // It names another token than the holder's, so a correct lock cannot have released it.
+            // The release names a wrong token, so a correct lock would have refused it.
             return part.crashed(operation)
                     ? null
                     : Stages.impossible(
@@ -122,7 +122,7 @@ final class Locks {
         return null;
     }
 
-    /** Returns what an acquire answered: its token if that is a number. */
+    /** Returns an acquire's answer. If the answer is a number, it is the token. */
     private Value token(int acquire) {
         return events.get(part.completions()[acquire]).value();
     }

@@ -17,14 +17,15 @@ import java.util.Set;
  * yet. So a write counts as lost only if
  *
  * <ul>
- *   <li>nobody ever saw its value, and nobody saw a value afterwards that may have replaced it;
- *   <li>the node that returned the older value was up to date: before, it had returned a value of
- *       another key that was written through another node after the lost write had been
- *       acknowledged;
+ *   <li>no client ever saw its value, or a value that may have replaced it;
+ *   <li>the node that returned the older value was up to date: it had already returned a later
+ *       write of another key. That write went through another node and began after the lost write
+ *       was acknowledged;
  *   <li>no fault began or ended in between, so the node did not restart with an older state.
  * </ul>
  *
- * <p>In a store with one log for all keys, such a node has applied all writes before that one.
+ * <p>In a store with one log for all keys, a node that has applied the later write must have
+ * applied the lost one too.
  */
 final class LostWrites {
     private LostWrites() {}
@@ -66,7 +67,7 @@ final class LostWrites {
                         case "read", "get" -> events.get(end).value();
                         case "cas" -> ((Value.Seq) call.value()).values().getFirst();
                         case "write", "put" -> null;
-                        // An append or a delete changes the value in a way that is not compared.
+                        // An append or a delete may hide the value, so count it as seen.
                         default -> value;
                     };
             if (value.equals(seen) || (end > began && newer.contains(seen))) {

@@ -174,8 +174,8 @@ final class Mending {
     }
 
     /**
-     * Returns the stretch as a history of its own, which starts with the value {@code before}. If
-     * {@code wanted} is a value, the history ends with a read of it.
+     * Returns the stretch as a history of its own, which starts with the value {@code before}.
+     * Unless {@code wanted} is -1, the history ends with a read of that value.
      */
     private RegisterPart alone(int[] stretch, int before, int wanted) {
         int count = stretch.length + (wanted >= 0 ? 1 : 0);

@@ -15,8 +15,8 @@ final class Meter {
     private static final long LEAST_BYTES = 1 << 20;
 
     /**
-     * Minimum time between two garbage collections. One may take a tenth of this, so the checker
-     * never spends most of its time on them.
+     * Minimum time between two forced garbage collections. A collection may take 0.2 s, so frequent
+     * ones would use up the time budget.
      */
     private static final long COLLECTION_NANOS = 2_000_000_000;
 
@@ -99,8 +99,8 @@ final class Meter {
     }
 
     /**
-     * Creates a meter with a smaller budget. It reports no progress, and this meter goes on when
-     * the smaller budget is spent.
+     * Creates a meter with a smaller budget. The new meter reports no progress, and the end of its
+     * budget does not stop this meter.
      */
     Meter within(double seconds, long most) {
         long nanos = (long) (Math.max(0, Math.min(seconds, secondsLeft())) * 1e9);
@@ -128,8 +128,8 @@ final class Meter {
     }
 
     /**
-     * Returns how much memory the search may hold, as last measured. Garbage makes this less than
-     * is really possible.
+     * Returns how much memory the search may hold, as last measured. The real limit may be higher,
+     * because garbage counts as used memory.
      */
     long memoryBytes() {
         return memoryBytes;
@@ -165,7 +165,7 @@ final class Meter {
 
     /**
      * Returns a gauge for one of several searches. If it needs more than half of the memory, or if
-     * the memory is used up, only this search ends. The others go on.
+     * the memory is used up, only this search ends. The others continue.
      */
     Gauge racer() {
         return new Gauge(true);
@@ -218,7 +218,7 @@ final class Meter {
                             : elapsedNanos() + (long) (seconds * 1e9);
         }
 
-        /** Returns whether the search may go on now. */
+        /** Returns whether the search may continue. */
         private boolean open() {
             return !spent && !cancelled && !paused && !full;
         }
@@ -238,7 +238,10 @@ final class Meter {
             position = operations;
         }
 
-        /** Counts a step and throws if the budget is spent; for loops without a partial result. */
+        /**
+         * Counts a step and throws if the budget is spent. Used in loops that have no partial
+         * result.
+         */
         void check() {
             if (!step()) {
                 throw new Spent();

@@ -81,7 +81,7 @@ final class Mistake {
                             + who(0)
                             + " and "
                             + who(1)
-                            + " each missed what the other one found.";
+                            + " returned incompatible answers.";
             case COUNTS_TOO_FEW, WENT_BACK -> kind("Lost update") + did(0) + ", which is too low.";
             case COUNTS_TOO_MANY -> kind("Invented value") + did(0) + ", which is too high.";
             case IS_NO_SUM -> kind("Invented value") + did(0) + ".";

@@ -69,8 +69,8 @@ final class Overwrites {
     }
 
     /**
-     * Doubles the table. Each slot becomes two, and both get its old content. That is too much for
-     * one of them, but it can only hide a contradiction.
+     * Doubles the table. Each slot becomes two, and both get its old content. So a slot also counts
+     * the writes of its twin, but that can only hide a contradiction.
      */
     private void grow() {
         int before = open.length;

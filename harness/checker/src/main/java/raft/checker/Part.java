@@ -4,7 +4,8 @@ import raft.checker.history.Value;
 
 /**
  * A part of a history whose operations must be checked together, as arrays. Operations are numbered
- * in the order of their invocations. Failed operations and reads without an answer are left out.
+ * in the order of their invocations. Reads without an answer are left out, and so are failed
+ * operations other than refused cas.
  *
  * @param name what the operations have in common, for example a key; NIL if the model is not split
  * @param events the invocations and completions in order. The invocation of operation n is 2n, its

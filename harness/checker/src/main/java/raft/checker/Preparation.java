@@ -10,7 +10,6 @@ import raft.checker.model.Operation;
 import raft.checker.model.Operation.Outcome;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +33,6 @@ final class Preparation {
     private final List<HistoryEvent> events;
     private final Model model;
     private final Map<Value, Builder> builders = new LinkedHashMap<>();
-    private final Map<Value, Value> canonical = new HashMap<>();
     private long operationCount;
 
     private final Meter.Gauge gauge;
@@ -170,8 +168,7 @@ final class Preparation {
     }
 
     private Builder builder(Value part) {
-        Value name = canonical.computeIfAbsent(part, p -> p);
-        return builders.computeIfAbsent(name, Builder::new);
+        return builders.computeIfAbsent(part, Builder::new);
     }
 
     /**

@@ -24,8 +24,8 @@ import java.util.Map;
  * <ul>
  *   <li>An element was dequeued twice, or it was never enqueued, or its enqueue began only after
  *       its dequeue had ended.
- *   <li>FIFO only: the enqueue of a ended before that of b began, but b was dequeued and a was not,
- *       or the dequeue of b ended before that of a began.
+ *   <li>FIFO only: the enqueue of element a ended before that of element b began, but b was
+ *       dequeued and a was not, or the dequeue of b ended before that of a began.
  *   <li>A dequeue found the queue empty, but while it ran, some element was always present. An
  *       element is present after its enqueue ended and before its dequeue began.
  * </ul>
@@ -188,8 +188,8 @@ final class Queues {
     }
 
     /**
-     * Returns an array that is indexed by event. It holds the enqueue whose element was dequeued
-     * first, among the enqueues that begin at this event or later, or NONE.
+     * For each event, looks at the enqueues that begin there or later, and returns the one whose
+     * element was dequeued first. The entry is NONE if none of their elements was dequeued.
      */
     private int[] firstGone() {
         int[] firstGone = new int[part.events().length + 1];
@@ -251,7 +251,7 @@ final class Queues {
 
     /**
      * Returns the dequeue that found the queue empty, and the fewest enqueues whose elements prove
-     * that it never was.
+     * that the queue was never empty while that dequeue ran.
      */
     private int[] chain(int dequeue, boolean leftToo) {
         var chain = new IntList(4);

@@ -23,7 +23,7 @@ import java.util.concurrent.Future;
  * time of all others. The first violation ends everything.
  */
 final class Race {
-    /** Number of operations from which threads save more time than they cost. */
+    /** With fewer operations, threads cost more time than they save. */
     private static final long PARALLEL_FROM = 2_000;
 
     private static final GaveUp UNDECIDED = new GaveUp(0, 0, 0);
@@ -194,7 +194,7 @@ final class Race {
                 decide(contest, new Judged(contest.part, outcome, runner.general));
             }
         } catch (Meter.Spent e) {
-            // The turn ended where the search has no partial result.
+            // The turn ended during a computation that has no partial result.
         } catch (OutOfMemoryError e) {
             // The meter only estimates memory. If it was wrong, this search ends.
             runner.gauge.fill();

@@ -26,7 +26,7 @@ public final class RandomHistories {
      * What to generate.
      *
      * @param model name of a model
-     * @param functions the functions that clients call; empty for a random choice
+     * @param functions the functions that clients call; empty for the usual functions of the model
      * @param processes number of clients at any time
      * @param crashShare probability that an operation never returns, 0 … 1
      * @param mistake whether to plant a mistake
@@ -151,7 +151,7 @@ public final class RandomHistories {
             schedule(now + 1 + random.nextInt(duration - 1), What.EFFECT, process, call);
             schedule(now + duration, What.RETURN, process, call);
         } else {
-            // A lock whose holder is gone would end all further operations.
+            // A crashed process must not keep the lock, or no client could acquire it again.
             boolean effect = f.equals("release") || (!f.equals("acquire") && random.nextBoolean());
             if (effect) {
                 schedule(now + 1 + random.nextInt(20_000), What.EFFECT, process, call);

@@ -17,10 +17,10 @@ import java.util.Map;
  * @param part the part that the operations are from
  * @param kinds the kind of each operation, one of the constants below
  * @param first the value that each operation read, wrote or expected
- * @param second the value that a cas writes; -1 for other operations
+ * @param second the new value of a cas that was not refused; otherwise -1
  * @param calls the index of each invocation in the part's events
  * @param returns the index of each completion there; {@link Places#NEVER} if the operation crashed
- * @param valueCount the number of different values; 0 is the initial value
+ * @param valueCount the number of different values; the initial value has the number 0
  */
 // Never compared, so it may contain arrays.
 @SuppressWarnings("ArrayRecordComponent")
@@ -37,10 +37,13 @@ record RegisterPart(
     static final byte WRITE = 1;
     static final byte CAS = 2;
 
-    /** A cas that found another value than the expected one. */
+    /** A cas that did not find the expected value. */
     static final byte REFUSED = 3;
 
-    /** An operation without effect: a crashed cas from a value to itself. */
+    /**
+     * An operation that can be left out: a crashed cas from a value to itself, or a crashed append
+     * that no get saw (see {@link Texts}).
+     */
     static final byte NOTHING = 4;
 
     /** Returns the register, or null if the part is not equivalent to one. */
@@ -119,7 +122,7 @@ record RegisterPart(
                 : kinds[operation] == CAS ? second[operation] : -1;
     }
 
-    /** Returns the value that a completed operation must find, or -1. */
+    /** Returns the value that a read or cas must find to succeed; -1 for the other kinds. */
     int needed(int operation) {
         return kinds[operation] == READ || kinds[operation] == CAS ? first[operation] : -1;
     }

@@ -30,9 +30,9 @@ import java.util.List;
  *   <li><em>Purpose</em>: before the completing operation x, the search places only writes whose
  *       value a pending operation needs. A write that is overwritten unseen is hidden, and a write
  *       that comes after x need not be placed yet.
- *   <li><em>Twins</em>: of equal pending operations, only the one that completes first is used. If
- *       a linearization uses the other one first, the two can be swapped, because both are pending.
- *       A crashed operation never completes, so it is used last.
+ *   <li><em>Twins</em>: among equal pending operations, only the one that completes first is used.
+ *       If a linearization uses the other one first, the two can be swapped, because both are
+ *       pending. A crashed operation never completes, so it is used last.
  *   <li><em>Doomed</em>: a branch ends if a pending or later operation needs a value that is not
  *       current and that no free, crashed or later operation can produce.
  *   <li><em>Dead values</em>: if no pending or later operation needs the current value or compares
@@ -56,10 +56,13 @@ final class RegisterSearch {
     /** With fewer classes of crashed operations, a sweep does not pay off. */
     private static final int SWEPT_FROM = 16;
 
-    /** Initial size of {@link #usages} from which {@link #forget} cleans them up. */
+    /** {@link #forget} does nothing until {@link #usages} needs at least this much memory. */
     private static final long FORGET_FROM_BYTES = 1 << 20;
 
-    /** Mask for a row's first word: the current value without the crashed operations used. */
+    /**
+     * Mask for the register's value in a row's first word. The upper half of that word says which
+     * crashed operations were used.
+     */
     private static final long STATE_ONLY = (1L << 32) - 1;
 
     private final RegisterPart part;
@@ -116,8 +119,9 @@ final class RegisterSearch {
     private long forgetFromBytes = FORGET_FROM_BYTES;
 
     /**
-     * What is known about later events. For each value: the last invocation that needs it, that
-     * produces it and that compares with it, or -1.
+     * Tells the search what later events will do. For each value, the arrays hold the position of
+     * the last invocation that needs it, produces it or compares with it, or -1. A refused or
+     * crashed cas only compares with its expected value; it does not need it.
      */
     record Future(int[] lastNeed, int[] lastProducer, int[] lastComparison, boolean anyRefused) {
         static Future of(RegisterPart part) {
@@ -344,10 +348,10 @@ final class RegisterSearch {
         int second = part.second()[operation];
         int produced = part.produced(operation);
         if (future.lastNeed[produced] < 0 && future.lastComparison[produced] < 0) {
-            // No operation observes the value that it would leave behind. So it can only matter to
-            // a refused cas, which accepts any other value. One dead value can therefore stand for
-            // all of these.
-            if (!future.anyRefused || (second >= 0 && future.lastComparison[first] < 0)) {
+            // No operation observes the value that this one would write. That value can only
+            // explain a refused cas, and all such values do that equally well. So replace it by the
+            // dead value.
+            if (!future.anyRefused) {
                 return;
             }
             produced = dead;
@@ -482,8 +486,8 @@ final class RegisterSearch {
     }
 
     /**
-     * Adds a hidden write that completes to a trace, marked by its complement. {@link
-     * RegisterCheck} finds its place later.
+     * Records in the trace that a hidden write has completed. The entry is {@code ~operation};
+     * {@link RegisterCheck} finds the write's position later.
      */
     private @Nullable Placed hidden(int operation, @Nullable Placed trace) {
         return traced ? new Placed(~operation, trace) : null;
@@ -512,8 +516,8 @@ final class RegisterSearch {
         int usage = (int) (base[0] >>> 32);
         boolean someRefused = false;
         for (int w = 0; w < words; w++) {
-            // Refused cas that are not done all expect the current value; the others were done at
-            // once.
+            // If a refused cas is not done, it expects the current value. With any other value, it
+            // would be done already.
             someRefused |= (refusedMask[w] & ~base[1 + w]) != 0;
         }
         for (int i = 0; i < pendingCount; i++) {
@@ -707,7 +711,7 @@ final class RegisterSearch {
 
     /**
      * Adds {@link #row} to a set. In a beam, rows that differ only in the crashed operations used
-     * count as one. The first is kept, because it was found with the fewest.
+     * count as one. The first row is kept, because it usually used the fewest.
      */
     private void keep(RowSet set, @Nullable Placed trace) {
         if (!set.add(row, 0, trace)
@@ -719,7 +723,10 @@ final class RegisterSearch {
         }
     }
 
-    /** Returns whether {@link #row} needs a value again that no operation can produce any more. */
+    /**
+     * Returns whether an operation still needs this value, although no operation can produce it any
+     * more in the configuration {@link #row}.
+     */
     private boolean doomed(int value, int usage) {
         if (value == dead) {
             return false;
@@ -755,8 +762,8 @@ final class RegisterSearch {
         int value = (int) row[0];
         int produced = part.produced(slotOperation[target]);
         if (produced >= 0 && produced != value) {
-            // The completing operation cannot produce its value again, so mark it as used for this
-            // test.
+            // Set the done bit for a moment, so that doomed() does not count the completing
+            // operation as a producer of the value.
             row[1 + word] |= ~keep;
             boolean doomed = doomed(produced, (int) (row[0] >>> 32));
             row[1 + word] &= keep;
@@ -816,9 +823,7 @@ final class RegisterSearch {
             }
             next.add(frontier.rows(), frontier.offset(index), frontier.trace(index));
         }
-        if (compared > 0) {
-            swap();
-        }
+        swap();
     }
 
     private boolean dominated(int offset) {
@@ -910,8 +915,8 @@ final class RegisterSearch {
     }
 
     /**
-     * Once the usages take much memory, forgets those that neither the frontier nor these snapshots
-     * need.
+     * Forgets the usages that neither the frontier nor these snapshots need. Does nothing while the
+     * usages take little memory.
      */
     void forget(Iterable<Snapshot> snapshots) {
         if (usages.sizeBytes() < forgetFromBytes) {
@@ -935,8 +940,8 @@ final class RegisterSearch {
     /**
      * Goes back to a snapshot.
      *
-     * @param apart whether configurations that differ only in the crashed operations used stay
-     *     apart
+     * @param apart whether to keep configurations separate if they differ only in the crashed
+     *     operations that they used
      */
     void restore(Snapshot snapshot, boolean apart) {
         long mask = apart ? -1 : STATE_ONLY;

@@ -18,7 +18,7 @@ final class Rejections {
     static @Nullable Outcome of(RegisterPart part) {
         int[] events = part.part().events();
         int valueCount = part.valueCount();
-        // For each value: of the producers invoked so far, the one that ends last.
+        // For each value: the producer that ends last, among those invoked so far.
         int[] lastEnding = new int[valueCount];
         Arrays.fill(lastEnding, NONE);
         // The completed producer that was invoked last, and the last one of another value.

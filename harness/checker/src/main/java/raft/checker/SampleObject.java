@@ -24,7 +24,7 @@ final class SampleObject {
     /** The number of different values; 0 if each value is used only once. */
     private final int valueCount;
 
-    /** Whether clients use the functions that only some histories have: remove, append and cas. */
+    /** Whether clients use the functions that only some histories have: remove and append. */
     private final boolean rich;
 
     private final int amount;

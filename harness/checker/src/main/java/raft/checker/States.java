@@ -120,7 +120,8 @@ final class States {
 
     /**
      * Returns the number of the state that a step leads to, or {@link #NONE} if the step is
-     * impossible. If it leads to several states, returns a smaller number for {@link #choices}.
+     * impossible. If it leads to several states, returns a number below {@link #NONE}. Pass that
+     * number to {@link #choices} to get the states.
      */
     int step(int state, int operationClass) {
         long key = (long) state << 32 | operationClass;

@@ -155,10 +155,7 @@ public final class StreamChecker {
         }
     }
 
-    /**
-     * Counts the operations, and finds the invocations that never end by their position among the
-     * events.
-     */
+    /** Counts the operations, and records the positions of the invocations that never end. */
     private void scan() throws IOException {
         Map<Long, Long> open = new HashMap<>();
         source.feed(

@@ -13,14 +13,16 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Turns the history of a text with get, put, append and delete into the history of a register, if
- * every append adds another text. Then each answer of a get spells out the order of the appends.
+ * Turns the gets, puts, appends and deletes of one key into the history of a register. This
+ * requires that each append adds a different text. The answer of a get then shows the order of the
+ * appends.
  *
- * <p>An append whose text is in some answer must have found exactly the text before it there. So it
- * is a cas. The text of any other append was never seen, although it stays until the next put. So
- * it is the write of a value that nobody reads or, if it crashed, nothing.
+ * <p>An append that some get saw becomes a cas. For example, if a get returned "ab", the append of
+ * "b" is a cas from "a" to "ab". Any other append becomes a write of a value that no client reads,
+ * because its text stays until the next put or delete. If such an append crashed, it is left out.
  *
- * <p>An answer must be readable in one way only. So no added or put text may begin with another.
+ * <p>There must be only one way to split an answer into its pieces. So no text that a client
+ * appends or puts may be a prefix of another one.
  */
 final class Texts {
     private static final int NONE = -1;
@@ -140,7 +142,10 @@ final class Texts {
                 : putValues.computeIfAbsent(text, t -> valueCount++);
     }
 
-    /** Returns the number of an answer. If no order of appends spells it, nobody wrote it. */
+    /**
+     * Returns the register value that stands for the answer of a get. If the puts and appends
+     * cannot produce the answer, returns a new value that no operation writes.
+     */
     private int spelled(String answer) {
         int value = 0;
         int at = 0;

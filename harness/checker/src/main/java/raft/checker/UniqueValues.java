@@ -30,12 +30,12 @@ import java.util.Arrays;
  * <p><em>Crashed operations</em>: a crashed write or cas counts only if its value was observed. Any
  * other can be left out, and a possible order stays possible.
  *
- * <p><em>Refused cas</em> are left out of all this, so the other operations alone prove a
- * violation. Afterwards, each refused cas must be put where the register does not have the value
- * that it expected. For that, each operation gets the earliest point that the order allows. A
- * refused cas then fits, unless the register had the expected value during its whole interval. If
- * one does not fit, {@link Mending} repairs the order around it. If that fails, there is no verdict
- * and a search must decide.
+ * <p><em>Refused cas</em> are ignored at first. A violation among the other operations is certain.
+ * Afterwards, each refused cas must be put where the register does not have the value that it
+ * expected. For that, each operation gets the earliest point that the order allows. A refused cas
+ * then fits, unless the register had the expected value during its whole interval. If one does not
+ * fit, {@link Mending} repairs the order around it. If that fails, there is no verdict and a search
+ * must decide.
  */
 final class UniqueValues {
     private static final int NONE = -1;
@@ -49,7 +49,7 @@ final class UniqueValues {
     private final int[] consumer;
     private final int[] readFrom;
     private final int[] block;
-    // Links the reads of each value to a list that starts in readFrom.
+    // The reads of each value form a linked list that starts in readFrom.
     private final int[] nextRead;
     private final boolean[] included;
 
@@ -338,8 +338,8 @@ final class UniqueValues {
         int at = 0;
         for (int culprit : culprits) {
             if (culprit != NONE) {
-                // A crashed culprit was observed by an operation that may end at any time: cut
-                // nothing off.
+                // If a culprit crashed, keep all events: the operation that observed it may end at
+                // any time.
                 int last = part.part().events().length - 1;
                 at = Math.max(at, Math.min(last, part.returns()[culprit]));
             }

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts how often a configuration has used each class of crashed operations. Equal counts share
- * one number, and 0 means that nothing was used. A thousand crashed writes of the same value cost
- * no more than one, because they are counted and not kept as pending operations.
+ * Counts how often a configuration has used each class of crashed operations. A usage is the number
+ * of one set of such counts; usage 0 means that nothing was used. A thousand crashed writes of the
+ * same value cost no more than one, because they are counted and not kept as pending operations.
  *
  * <p>If values are unique, there are as many classes as crashed operations, and the counts that are
  * compared differ only in the latest classes. So the counts are kept in chunks. New counts share
@@ -195,8 +195,8 @@ final class Usages {
     }
 
     /**
-     * Adds up the object, its table entry, its list of chunks and the one chunk that it does not
-     * share.
+     * Estimates the memory of the object, its table entry, its list of chunks and the one chunk
+     * that it does not share.
      */
     private static long bytes(Counts counts) {
         return 160 + counts.chunks.length * 8L + CHUNK_LENGTH * 4L;

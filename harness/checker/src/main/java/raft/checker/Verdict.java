@@ -18,7 +18,7 @@ public sealed interface Verdict {
 
     /**
      * The check could not decide, usually because the budget ended. {@code reason} says why, and
-     * how far the check came.
+     * how far the check got.
      */
     record Unknown(long operationCount, String reason) implements Verdict {}
 

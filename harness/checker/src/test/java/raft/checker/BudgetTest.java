@@ -31,7 +31,8 @@ class BudgetTest {
     private static final Set<String> ANSWERED = Set.of("read", "get", "dequeue", "acquire");
 
     /**
-     * Each phase that is still running may read the clock itself to notice that the time has ended.
+     * How often the clock may be read after the time has run out. Each running phase must read it
+     * to notice the end.
      */
     private static final long LOOKS_AFTER_THE_END = 20;
 
@@ -71,7 +72,7 @@ class BudgetTest {
     }
 
     /**
-     * One answer near the end is an old one. The time may end while that is found, explained or
+     * The last answer is stale. The time may run out while the violation is found, explained or
      * confirmed.
      */
     @ParameterizedTest(name = "{0}")
@@ -80,7 +81,7 @@ class BudgetTest {
         List<HistoryEvent> events =
                 withOldAnswer(Samples.valid(model, new SplittableRandom(11), 6_000, 12));
         assertThat(events.stream().filter(e -> e.type() == HistoryEvent.Type.OK))
-                .as("what there is to explain it with")
+                .as("completed operations")
                 .hasSizeGreaterThan(900);
         var header = new HistoryHeader(HistoryHeader.SCHEMA, "", "", "", List.of(), 11);
         var history = new History(header, events);

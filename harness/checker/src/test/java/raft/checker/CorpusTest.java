@@ -54,7 +54,7 @@ class CorpusTest {
         assertThat(verdict).isInstanceOf(Verdict.Violation.class);
         Verdict.Explanation why = ((Verdict.Violation) verdict).explanation();
         HistoryEvent last = why.events().getLast();
-        // In the committed part, an operation without a completion has a process of its own. So its
+        // In the committed history, each operation without a completion has its own process. So the
         // numbers may differ from those in the description.
         assertThat(words)
                 .as("the operation that nothing can explain")

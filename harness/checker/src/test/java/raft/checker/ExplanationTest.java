@@ -43,8 +43,8 @@ class ExplanationTest {
         try (Stream<Path> files = Files.list(Path.of("../../histories/corpus/bad"))) {
             return files.sorted().toList().stream()
                     .filter(file -> file.toString().endsWith(".jsonl"))
-                    // In violations from test runs, one answer names dozens of operations. How
-                    // small they become depends on the available time.
+                    // In violations from test runs, one answer names dozens of operations. The size
+                    // of their explanations depends on the available time.
                     .filter(file -> !file.getFileName().toString().matches("(sim|docker)-.*"))
                     .map(f -> DynamicTest.dynamicTest(f.toString(), () -> explains(f)));
         }
@@ -87,7 +87,7 @@ class ExplanationTest {
         }
     }
 
-    /** In some models, hundreds of operations are needed to contradict each other. */
+    /** In some models, the smallest contradiction has hundreds of operations. */
     @Test
     void mistakesInLongHistoriesAreExplainedByFewOperations() {
         for (Model model : Samples.models()) {
@@ -279,7 +279,7 @@ class ExplanationTest {
     }
 
     @Test
-    void lockThatIsGivenBackByTheTokenOfAnotherTimeIsToldSo() {
+    void releaseWithAnOldTokenIsExplained() {
         List<HistoryEvent> events = new ArrayList<>();
         for (long token : new long[] {7, 9}) {
             add(events, 1, HistoryEvent.Type.INVOKE, "acquire", Value.NIL, token);
@@ -289,7 +289,7 @@ class ExplanationTest {
         }
         Verdict verdict = Checker.check(events, Models.LOCK, Budget.DEFAULT, Check.Options.DEFAULT);
         assertThat(((Verdict.Violation) verdict).explanation().summary())
-                .contains("that is the token by which it held the lock");
+                .contains("the release named the wrong token");
         Verdict first =
                 Checker.check(
                         events.subList(0, 4), Models.LOCK, Budget.DEFAULT, Check.Options.DEFAULT);

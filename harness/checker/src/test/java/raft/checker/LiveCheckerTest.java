@@ -86,7 +86,7 @@ class LiveCheckerTest {
         }
         long spentNanos = threads.getCurrentThreadCpuTime() - start;
         assertThat(live.verdict()).isInstanceOf(Verdict.Valid.class);
-        assertThat(spentNanos / 100_000).as("ns an operation").isLessThan(40_000);
+        assertThat(spentNanos / 100_000).as("ns per operation").isLessThan(40_000);
         // Less than the operations of one second.
         assertThat(behindMost).isLessThan(5_000);
     }

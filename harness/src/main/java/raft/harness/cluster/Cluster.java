@@ -14,7 +14,7 @@ import java.util.Map;
  * its virtual time in {@code poll}.
  */
 public interface Cluster extends AutoCloseable {
-    /** "docker" or "sim". */
+    /** "docker", "sim", or "bin" for the user's programs. */
     String kind();
 
     /** Version of the system under test, or "" if unknown. */
@@ -34,7 +34,7 @@ public interface Cluster extends AutoCloseable {
     long nowNanos();
 
     /**
-     * The wall clock of the time stamps in the nodes' logs, in milliseconds since 1970. A simulated
+     * The wall clock that the nodes use in their logs, in milliseconds since 1970. A simulated
      * cluster returns virtual time.
      */
     default long utcMillis() {
@@ -50,8 +50,8 @@ public interface Cluster extends AutoCloseable {
     }
 
     /**
-     * Why {@link #observe} can never find the leader, as a short sentence; "" if it may. Then no
-     * fault can aim at the leader.
+     * Returns "" if {@link #observe} can find the leader, otherwise a short sentence that says why
+     * it cannot. In that case, no fault can target the leader.
      */
     default String whyNoLeader() {
         return "";
@@ -95,8 +95,8 @@ public interface Cluster extends AutoCloseable {
     void healAll();
 
     /**
-     * Nodes that crashed, although no fault that could end them was injected there. Each element is
-     * one sentence. The list is complete after {@link #healAll}.
+     * Returns one sentence for each crash of a node that no injected fault explains. The list is
+     * complete after {@link #healAll}.
      */
     default List<String> crashes() {
         return List.of();

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A cluster that can show the user the internal state of its nodes. Nothing of this is part of a
+ * A cluster that can show the user the internal state of its nodes. This state is not part of a
  * history.
  *
  * <p>Only the thread that owns the cluster may call it. No method blocks or fails. If a node does
@@ -28,8 +28,8 @@ public interface Inspection {
     CompletableFuture<List<LogWindow>> logs(long fromIndex, int count, long timeoutMillis);
 
     /**
-     * Returns the changes in all nodes since the last known ones, in each node's own order. Nodes
-     * that do not report changes are left out.
+     * Returns the new state changes of all nodes, in each node's own order. Nodes that do not
+     * report changes are left out.
      *
      * @param after the last known change of each node; for nodes that are not in the map, all
      *     stored changes are returned

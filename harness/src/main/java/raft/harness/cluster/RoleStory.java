@@ -14,7 +14,7 @@ public final class RoleStory {
     /**
      * Tells how a node got its current role.
      *
-     * @param changes of all nodes, in each node's own order
+     * @param changes the changes of all nodes, in each node's own order
      * @return newest first; empty if the node reported no change of its role
      */
     public static List<Line> of(List<Transition> changes, String node) {

@@ -2,7 +2,7 @@ package raft.harness.cluster;
 
 import java.util.function.Consumer;
 
-/** Tells the user what happens if a step takes more than a moment. */
+/** Prints a progress message if a step takes more than two seconds. */
 public final class SlowStep implements AutoCloseable {
     private static final long MOMENT_MILLIS = 2_000;
 

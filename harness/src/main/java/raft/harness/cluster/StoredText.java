@@ -13,7 +13,7 @@ public final class StoredText {
     private StoredText() {}
 
     /**
-     * Returns the text for a number or a text.
+     * Converts a number or a text to its stored form.
      *
      * @throws IllegalArgumentException for any other value
      */
@@ -26,7 +26,7 @@ public final class StoredText {
         };
     }
 
-    /** Returns the value for a text. */
+    /** Converts a stored text back to a value. */
     public static Value value(String text) {
         return isCanonicalLong(text) ? Value.of(Long.parseLong(text)) : Value.of(text);
     }

@@ -10,7 +10,7 @@ package raft.harness.cluster;
  * @param value the new role ("" after a restart, "down" after a crash), the candidate that got the
  *     vote, the index and term of a new log entry ("17/3"), the commit index, or the first index
  *     that was removed from the log; "" for other topics
- * @param words the change in one clause
+ * @param words a short description of the change
  */
 public record Transition(
         String node,

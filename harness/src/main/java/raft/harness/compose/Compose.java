@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * Runs Docker Compose, which is a plugin of the docker command or a program of its own. Version 1
- * works as well, because Debian 12 has no other one.
+ * works as well, because Debian 12 ships only that version.
  */
 final class Compose {
     private static final List<List<String>> NAMES =
@@ -65,7 +65,7 @@ final class Compose {
         return run(null, arguments);
     }
 
-    /** Runs a command with the engine at this address. */
+    /** Runs a command against the engine at this address, or the default engine if it is null. */
     String run(@Nullable URI engine, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(name);
         command.addAll(arguments);

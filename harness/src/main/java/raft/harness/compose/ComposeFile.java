@@ -34,8 +34,8 @@ import java.util.stream.Stream;
  */
 final class ComposeFile {
     /**
-     * Settings that belong to the network, which another container owns, or that would get in the
-     * way of faults.
+     * Settings that the lab removes or replaces. Some configure the network, which another
+     * container owns. The others would get in the way of the test.
      */
     private static final List<String> REPLACED =
             List.of(
@@ -90,7 +90,7 @@ final class ComposeFile {
                     port);
         } catch (YamlEngineException e) {
             throw new IOException(
-                    "cannot understand what Compose says about " + file + ": " + e.getMessage(), e);
+                    "cannot parse Compose's output for " + file + ": " + e.getMessage(), e);
         }
     }
 
@@ -146,7 +146,10 @@ final class ComposeFile {
         return (ObjectNode) tree.path("services").path(name);
     }
 
-    /** Refuses what the lab could not keep. It would test something else than the user runs. */
+    /**
+     * Refuses settings that the lab cannot support. Dropping them silently would test a different
+     * system from the one that the user runs.
+     */
     private void refuse(String name) throws IOException {
         JsonNode service = service(name);
         String mode = service.path("network_mode").asString("bridge");
@@ -232,8 +235,7 @@ final class ComposeFile {
                 }
             }
         }
-        throw new IOException(
-                name + " publishes no port; say with --port which one its clients use");
+        throw new IOException(name + " publishes no port; name its client port with --port");
     }
 
     private static List<String> texts(JsonNode node) {
@@ -246,7 +248,7 @@ final class ComposeFile {
                         : node.isString() ? List.of(node.asString()) : List.of();
     }
 
-    /** Returns a mapping, which may be written as a list of {@code KEY=VALUE}. */
+    /** Reads a mapping. Compose also allows it as a list of {@code KEY=VALUE}. */
     private static Map<String, String> entries(JsonNode node) {
         Map<String, String> entries = new LinkedHashMap<>();
         if (node.isArray()) {
@@ -311,7 +313,7 @@ final class ComposeFile {
             if (hosts.containsKey(name)) {
                 service.put("network_mode", "container:" + site.network(name));
                 add(service, "environment", site.environment());
-                // The others belong to the network.
+                // Network sysctls are set on the container that owns the network.
                 Map<String, String> sysctls = entries(service.path("sysctls"));
                 sysctls.keySet().removeIf(key -> key.startsWith(NETWORK_SYSCTL));
                 service.remove("sysctls");
@@ -329,7 +331,7 @@ final class ComposeFile {
         }
         if (file.get("volumes") instanceof ObjectNode volumes) {
             for (String name : List.copyOf(volumes.propertyNames())) {
-                // No driver and no options: they could lead to the data of the user's own store.
+                // No driver and no options: they could point to the user's real data.
                 add(
                         volumes.putObject(name).put("name", site.prefix() + "volume-" + name),
                         "labels",

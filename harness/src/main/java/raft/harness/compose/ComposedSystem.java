@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The services of a Compose file, tested as they are. A program of the user forwards the operations
- * to them.
+ * The services of a Compose file, tested as they are. The user's client program forwards the
+ * operations to them.
  *
  * <p>The user's own containers and volumes are not touched: each run has new ones.
  */
@@ -82,7 +82,7 @@ public final class ComposedSystem implements SystemUnderTest, Deployment {
         return file.helpers();
     }
 
-    /** Returns the name of the file's folder, as Compose names a project. */
+    /** Returns the name of the Compose file's folder, which is also Compose's project name. */
     @Override
     public String name() {
         Path parent = source.toAbsolutePath().normalize().getParent();

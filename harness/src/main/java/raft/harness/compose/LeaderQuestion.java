@@ -36,12 +36,12 @@ final class LeaderQuestion {
 
     private final String question;
 
-    /** The number of each node's current leadership, in the order in which they were seen. */
+    /** A made-up term for each node that says it leads. Each new leader gets the next number. */
     private final Map<String, Long> terms = new HashMap<>();
 
     private long newestTerm;
 
-    /** The newest question to each node. It may be open. */
+    /** The newest question to each node. Its answer may still be pending. */
     private final Map<String, CompletableFuture<Answer>> asked = new HashMap<>();
 
     private final Map<String, Answer> answers = new TreeMap<>();
@@ -67,7 +67,7 @@ final class LeaderQuestion {
     /**
      * Waits until some node is the leader.
      *
-     * @throws IOException if there is none, although operations work
+     * @throws IOException if no node says in time that it is the leader
      */
     void awaitLeader(Map<String, InetSocketAddress> nodes)
             throws IOException, InterruptedException {
@@ -95,8 +95,8 @@ final class LeaderQuestion {
     }
 
     /**
-     * Returns the node's answer. If it takes longer than {@code patienceMillis}, the answer before
-     * counts, so that a slow command is good enough. The result never fails.
+     * Returns the node's answer. If it takes longer than {@code patienceMillis}, the previous
+     * answer is used, so a slow command works too. The result never fails.
      */
     synchronized CompletableFuture<Answer> ask(
             HttpClient http, String node, InetSocketAddress address, long patienceMillis) {
@@ -131,7 +131,7 @@ final class LeaderQuestion {
         return kept;
     }
 
-    /** All other nodes have the newest leader's term. So the lab knows that there are leaders. */
+    /** Gives a non-leader the newest leader's term, so the lab knows that this system has terms. */
     private synchronized Answer inNewestTerm(Answer answer) {
         return answer.leads()
                 ? answer

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * volume if the folder is empty or missing. Mounts that are read-only stay as they are.
  */
 final class Mounts {
-    /** Larger folders hold data, not settings. */
+    /** Largest mount that is copied. A larger one probably holds data, not settings. */
     private static final long BYTES_MAX = 64L << 20;
 
     private Mounts() {}

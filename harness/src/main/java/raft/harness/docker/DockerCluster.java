@@ -143,7 +143,7 @@ public final class DockerCluster extends ContainerCluster {
                 String node = ended != null ? ended : silent.getFirst();
                 String message =
                         ended != null
-                                ? "the node " + node + " ended while it started"
+                                ? "the node " + node + " ended during startup"
                                 : "the node "
                                         + node
                                         + " did not answer at port "

@@ -180,7 +180,7 @@ public final class Doctor {
                 "cpu-quota",
                 quota ? State.OK : State.MISSING,
                 false,
-                "limits of processors: " + (quota ? "work" : "the kernel has no CFS bandwidth"),
+                "CPU limits: " + (quota ? "work" : "the kernel has no CFS bandwidth"),
                 quota
                         ? ""
                         : "boot a kernel with CONFIG_CFS_BANDWIDTH; without it resources-cpu is"
@@ -190,7 +190,7 @@ public final class Doctor {
                 "memory-limit",
                 memory ? State.OK : State.MISSING,
                 false,
-                "limits of memory: "
+                "memory limits: "
                         + (memory
                                 ? "work"
                                         + (Boolean.TRUE.equals(info.getSwapLimit())
@@ -207,8 +207,8 @@ public final class Doctor {
                 "blkio",
                 blkio ? State.OK : State.MISSING,
                 false,
-                "the control group of disks: "
-                        + (blkio ? "is there" : "is not there")
+                "control group for disks: "
+                        + (blkio ? "present" : "missing")
                         + "; the fault disk-slow works without it",
                 blkio ? "" : "mount -t cgroup -o blkio blkio /sys/fs/cgroup/blkio");
         Long total = info.getMemTotal();
@@ -218,7 +218,7 @@ public final class Doctor {
                 "memory",
                 enough ? State.OK : State.MISSING,
                 false,
-                (available >> 20) + " MB available; five nodes take " + (MEMORY_BYTES_MIN >> 20),
+                (available >> 20) + " MB available; five nodes need " + (MEMORY_BYTES_MIN >> 20),
                 enough ? "" : "./raft test --nodes 3, or end other programs");
         Integer cores = info.getNCPU();
         add(
@@ -268,7 +268,7 @@ public final class Doctor {
     }
 
     /**
-     * Checks whether etcd, the second system, can run: its image exists or can be built from a
+     * Checks whether {@code --system etcd} can run: its image exists or can be built from a
      * package.
      */
     private void etcd(Engine engine) {
@@ -350,7 +350,7 @@ public final class Doctor {
                 "iptables",
                 true,
                 "iptables" + rule + " && iptables-save -c | grep -q try",
-                "partitions of IPv4",
+                "IPv4 partitions",
                 "docker/engine down; modprobe ip_tables iptable_filter xt_comment; docker/engine"
                         + " up");
         trial(
@@ -365,7 +365,7 @@ public final class Doctor {
                 "xt_statistic",
                 false,
                 "iptables -w -A INPUT -m statistic --mode random --probability 0.5 -j DROP",
-                "loss of packets",
+                "packet loss",
                 "modprobe xt_statistic");
         trial(
                 shell,
@@ -380,7 +380,7 @@ public final class Doctor {
                 false,
                 "tc qdisc add dev lo root tbf rate 1mbit burst 32kbit latency 400ms"
                         + " && tc qdisc del dev lo root",
-                "limits of bandwidth",
+                "bandwidth limits",
                 "modprobe sch_tbf");
         trial(
                 shell,
@@ -405,14 +405,14 @@ public final class Doctor {
                 false,
                 "now=$(date +%s); then=$(LD_PRELOAD=/opt/faults/lib/libfaketime.so.1"
                         + " FAKETIME=+1000s date +%s); test $((then - now)) -ge 990",
-                "clocks of single processes",
+                "clock faults",
                 "./raft clean --images; the next run rebuilds the image with libfaketime");
         trial(
                 shell,
                 "libdisk",
                 false,
                 "LD_PRELOAD=/opt/faults/lib/libdisk.so date",
-                "disks of single processes",
+                "disk faults",
                 "./raft clean --images; the next run rebuilds the image with its library");
     }
 
@@ -473,14 +473,14 @@ public final class Doctor {
                     "freezer",
                     paused ? State.OK : State.MISSING,
                     true,
-                    "pauses of processes: " + (paused ? "work" : "do not take effect"),
+                    "process pauses: " + (paused ? "work" : "do not take effect"),
                     paused ? "" : "mount -t cgroup2 cgroup2 /sys/fs/cgroup, then restart");
         } catch (RuntimeException e) {
             add(
                     "freezer",
                     State.MISSING,
                     true,
-                    "pauses of processes: " + Engine.rootMessage(e),
+                    "process pauses: " + Engine.rootMessage(e),
                     "mount -t cgroup2 cgroup2 /sys/fs/cgroup, then docker/engine down and up");
         }
     }
@@ -524,7 +524,7 @@ public final class Doctor {
                                     + DISK_BYTES_MIN / (1 << 20)
                                     + " MB: docker image prune, or delete old runs in histories/");
         } catch (IOException e) {
-            return new Finding(name, State.UNKNOWN, false, "cannot be seen: " + wanted, "");
+            return new Finding(name, State.UNKNOWN, false, "cannot inspect " + wanted, "");
         }
     }
 }

@@ -40,8 +40,8 @@ import java.util.concurrent.ConcurrentMap;
  */
 public final class InstantServer implements AutoCloseable {
     /**
-     * Maximum number of replies that wait for a slow client. After that, the client's requests
-     * wait.
+     * Maximum number of replies that wait for a slow client. Beyond that, the server stops reading
+     * its requests.
      */
     private static final int UNTAKEN_ANSWERS_MAX = 1024;
 

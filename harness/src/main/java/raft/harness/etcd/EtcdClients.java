@@ -164,7 +164,7 @@ final class EtcdClients implements SystemClients {
         return body;
     }
 
-    /** Adds a condition. Without a field "result", the two values must be equal. */
+    /** Adds a condition. It needs no field "result", because equality is the default. */
     private static void compare(ObjectNode compare, Value expected) {
         if (expected instanceof Value.Nil) {
             compare.put("target", "CREATE").put("create_revision", "0");

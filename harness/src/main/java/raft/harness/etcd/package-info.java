@@ -1,6 +1,6 @@
 /**
  * etcd as a system under test. It is installed from Debian's package and used through its JSON
- * gateway. It also serves as an example for adding other systems.
+ * gateway. antietcd uses the same clients. The package is also an example for adding other systems.
  *
  * <p>This package must not depend on containers or our own node. Start reading at {@link
  * raft.harness.etcd.EtcdSystem}.

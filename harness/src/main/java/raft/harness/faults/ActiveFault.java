@@ -1,7 +1,7 @@
 package raft.harness.faults;
 
 /**
- * A planned fault that starts now.
+ * A planned fault that has started, with its concrete action.
  *
  * @param id its number in the plan, unique in the run
  * @param kind label of its kind, for example "partition-leader-alone"

@@ -129,8 +129,8 @@ record Among(List<String> order, int voterCount) {
     }
 
     /**
-     * Connects two halves only through the last node of the order. Voters come first in the order,
-     * so a member that does not vote is chosen for this if there is one.
+     * Connects two halves only through the last node of the order. That node is a non-voting member
+     * if there is one.
      */
     FaultAction bridge() {
         List<String> sides = order.subList(0, order.size() - 1);
@@ -159,8 +159,8 @@ record Among(List<String> order, int voterCount) {
     }
 
     /**
-     * Adds a member that is not a voter yet. If there is none, uses a new name with the next
-     * number.
+     * Makes the first non-voting member a voter. If all members vote, adds a new node with the next
+     * free number.
      */
     FaultAction grow() {
         if (voterCount < order.size()) {

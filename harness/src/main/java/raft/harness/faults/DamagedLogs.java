@@ -8,14 +8,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Tracks the nodes whose logs {@link FaultAction.LogDamage} damaged and that are not repaired yet.
+ * Tracks the nodes whose logs were damaged by a {@link FaultAction.LogDamage} and are not repaired
+ * yet.
  *
  * <p>Raft keeps acknowledged entries only while a majority of the voters has them. So this class
  * decides whether one more log may be damaged, and whether the voters may change now. A node counts
  * as damaged until it runs with a repaired log, even if its fault is over. Thread-safe.
  */
 public final class DamagedLogs {
-    /** Why a fault is skipped that would damage one log too many. */
+    /** The reason for skipping a fault that would damage too many logs. */
     public static final String TOO_MANY = "a majority of the logs must stay intact";
 
     private final Predicate<String> isRepaired;
@@ -25,14 +26,16 @@ public final class DamagedLogs {
     private final TreeSet<String> underWay = new TreeSet<>();
 
     /**
-     * @param isRepaired whether a node runs and has all entries again that it had acknowledged
+     * @param isRepaired whether a node is running and has recovered all entries that it had
+     *     acknowledged
      */
     public DamagedLogs(Predicate<String> isRepaired) {
         this.isRepaired = isRepaired;
     }
 
     /**
-     * Runs {@code work}, which damages the log of {@code node}, unless that is one log too many.
+     * Runs {@code work}, which damages the log of {@code node}, unless too few logs would stay
+     * intact.
      *
      * @param configurations every list of voters that may be active now
      * @return what {@code work} returned, or null if it did not run

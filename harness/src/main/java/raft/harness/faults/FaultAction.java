@@ -27,7 +27,7 @@ public sealed interface FaultAction {
      * Returns the nodes that cannot work with a majority while this lasts, because they are down,
      * frozen, removed or cut off.
      *
-     * @param voters of the cluster
+     * @param voters the cluster's current voters
      */
     default Set<String> keepsAway(List<String> voters) {
         return switch (this) {
@@ -239,8 +239,7 @@ public sealed interface FaultAction {
     // ---- Clocks ----
 
     /**
-     * Changes the clocks of nodes, never the clock of the host. Healed by showing the true time
-     * again.
+     * Changes the clocks of nodes, never the clock of the host. Healed by restoring the true time.
      */
     sealed interface Clock extends FaultAction {
         List<String> nodes();
@@ -264,10 +263,10 @@ public sealed interface FaultAction {
     }
 
     /**
-     * Makes the wall clock jump forth and back.
+     * Makes the wall clock jump back and forth.
      *
      * @param offsetMillis offset during half of each period; in the other half it is 0
-     * @param periodMillis time from one jump forth to the next
+     * @param periodMillis length of one cycle: a jump, and the jump back
      */
     record ClockStrobe(List<String> nodes, long offsetMillis, long periodMillis) implements Clock {
         public ClockStrobe {
@@ -302,7 +301,7 @@ public sealed interface FaultAction {
         }
     }
 
-    /** Ends all other faults of the nodes' wall clocks at once. There is nothing to heal. */
+    /** Resets the nodes' wall clocks, which ends all faults on them. There is nothing to heal. */
     record ClockReset(List<String> nodes) implements Clock {
         public ClockReset {
             nodes = List.copyOf(nodes);
@@ -322,8 +321,8 @@ public sealed interface FaultAction {
     }
 
     /**
-     * A node loses a part of its log that it had synced, so only the other nodes can repair it. The
-     * fault is gone when they have. {@link DamagedLogs} decides whether a log may be damaged now.
+     * A node loses a synced part of its log, so only the other nodes can repair it. The fault is
+     * gone once the log is repaired. {@link DamagedLogs} decides whether a log may be damaged now.
      */
     sealed interface LogDamage extends Disk {}
 
@@ -486,7 +485,7 @@ public sealed interface FaultAction {
 
         @Override
         public String toString() {
-            return "no more memory than now and " + (headroomBytes >> 20) + " MB for " + nodes;
+            return "at most " + (headroomBytes >> 20) + " MB of additional memory for " + nodes;
         }
     }
 
@@ -554,7 +553,7 @@ public sealed interface FaultAction {
     }
 
     /**
-     * @param node starts an election although it hears from a leader
+     * @param node the node that starts an election although it hears from a leader
      */
     record StartElection(String node) implements RaftCommand {
         @Override

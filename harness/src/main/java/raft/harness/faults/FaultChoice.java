@@ -61,8 +61,7 @@ public record FaultChoice(List<Request> requests) {
         }
 
         /**
-         * Returns whether this fault shows that the request was met. Of a recipe, this is the last
-         * fault.
+         * Returns whether this fault satisfies the request. For a recipe, only its last fault does.
          */
         public boolean isMetBy(PlannedFault fault) {
             return kinds.contains(fault.kind())
@@ -180,7 +179,7 @@ public record FaultChoice(List<Request> requests) {
         return new FaultChoice(requests);
     }
 
-    /** All kinds that may be injected, also by recipes. */
+    /** All kinds that may be injected, including those in recipes. */
     public Set<FaultKind> kinds() {
         Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
         requests.forEach(request -> kinds.addAll(request.allKinds()));
@@ -211,9 +210,9 @@ public record FaultChoice(List<Request> requests) {
     }
 
     /**
-     * Removes the kinds that a cluster does not support, and the recipes that need them. If nothing
-     * is left of a request, it stays unchanged if {@code insisted} is true, so that the run reports
-     * the fault as skipped. Otherwise it is removed.
+     * Removes the kinds that a cluster does not support, and the recipes that need them. A request
+     * that would become empty is removed. An insisted request stays unchanged instead, so that the
+     * run reports its fault as skipped.
      */
     public FaultChoice within(Collection<FaultKind> impossible) {
         List<Request> left = new ArrayList<>();
@@ -229,8 +228,8 @@ public record FaultChoice(List<Request> requests) {
     }
 
     /**
-     * Explains each request of which {@link #within} leaves nothing. Nobody asked for the other
-     * faults that it removes.
+     * Returns one sentence for each request that the cluster cannot meet at all. A request that
+     * only loses some of its kinds is not mentioned.
      *
      * @param impossible the unsupported kinds, with the reason
      */

@@ -47,7 +47,7 @@ public enum FaultKind {
     PARTITION_MAJORITIES_RING(Family.PARTITION, Target.ANY, Among::ring),
     /** Two halves that are connected only through one node. */
     PARTITION_BRIDGE(Family.PARTITION, Target.ANY, Among::bridge),
-    /** The leader against all others. This fault found the most real bugs. */
+    /** The leader against all others. This fault has found the most real bugs. */
     PARTITION_LEADER_ALONE(Family.PARTITION, Target.LEADER, among -> among.split(1)),
     /** The leader with a minority; the others can elect a new leader. */
     PARTITION_LEADER_MINORITY(
@@ -255,7 +255,8 @@ public enum FaultKind {
         public static final List<Family> USUAL = List.of(PARTITION, KILL, PAUSE);
 
         /**
-         * A plan has each requested family once. The other faults are chosen with these weights.
+         * A plan contains each requested family at least once. Further faults are chosen by this
+         * weight.
          */
         final int weight;
 

@@ -31,7 +31,7 @@ public record FaultPlan(List<PlannedFault> faults) {
     private static final long SLOT_MILLIS = 9_000;
     private static final long WARM_UP_MILLIS = 2_000;
 
-    /** Share of its slot that a recipe gets. Its events often make it a little longer. */
+    /** Share of a slot that a recipe gets. Waiting for triggers often makes the recipe longer. */
     private static final long RECIPE_PERCENT = 85;
 
     public FaultPlan {
@@ -62,8 +62,8 @@ public record FaultPlan(List<PlannedFault> faults) {
     }
 
     /**
-     * Returns a plan with a part of these faults. Faults that waited for a removed one only wait
-     * for their time.
+     * Returns a plan with only the given faults. A trigger that refers to any other fault is
+     * replaced by {@link Trigger#TIME}.
      */
     public static FaultPlan ofPart(List<PlannedFault> part) {
         Set<Long> ids = part.stream().map(PlannedFault::id).collect(Collectors.toSet());
@@ -83,12 +83,12 @@ public record FaultPlan(List<PlannedFault> faults) {
                         .toList());
     }
 
-    /** Name of the spare node that a cluster with these members starts if a fault needs one. */
+    /** Returns the name of the spare node, which a cluster starts only if a fault needs it. */
     public static String spareBeside(List<String> members) {
         return "n" + (members.size() + 1);
     }
 
-    /** Returns the texts in the nodes' logs for which faults wait. */
+    /** Returns the texts of all {@code log-line} triggers. */
     public Set<String> logTexts() {
         Set<String> texts = new TreeSet<>();
         for (PlannedFault fault : faults) {
@@ -111,7 +111,7 @@ public record FaultPlan(List<PlannedFault> faults) {
                                         || fault.order().contains(spare));
     }
 
-    /** Returns this plan for a cluster without this node. */
+    /** Returns this plan with {@code node} removed from the order of each fault. */
     public FaultPlan without(String node) {
         return new FaultPlan(
                 faults.stream()

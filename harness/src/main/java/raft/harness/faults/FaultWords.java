@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes a fault and its evidence readable. Lists of links become sides ("n3 <-> n1,n2"), and of
- * lines that differ only in names and numbers one is shown.
+ * Makes a fault and its evidence readable. Lists of links become sides ("n3 <-> n1,n2"), and lines
+ * that differ only in names and numbers are merged.
  */
 public final class FaultWords {
     private static final Pattern LINKS = Pattern.compile("\\[?\\w+->\\w+(?:, \\w+->\\w+)+\\]?");
@@ -23,7 +23,7 @@ public final class FaultWords {
 
     private FaultWords() {}
 
-    /** Returns one line of each sort, and how many similar lines there are. */
+    /** Replaces three or more similar lines by the first one and a count of the others. */
     public static List<String> brief(List<String> evidence) {
         Map<String, List<String>> alike = new LinkedHashMap<>();
         for (String line : evidence) {
@@ -47,7 +47,7 @@ public final class FaultWords {
         return action(action.toString());
     }
 
-    /** Says in words what a fault does, from the text of its action, as a history contains it. */
+    /** Like {@link #action(FaultAction)}, for an action as it is recorded in a history. */
     public static String action(String action) {
         String text = links(action);
         if (!action.startsWith("cut [")) {

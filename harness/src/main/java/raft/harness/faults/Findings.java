@@ -27,9 +27,9 @@ public final class Findings {
     }
 
     /**
-     * Combines outcomes of a fault that a node notices only when it does something. It counts as
-     * proven if it is proven on at least one node and was skipped on none. Followers without a
-     * leader, for example, may have nothing to write.
+     * Combines the outcomes of a fault that an idle node does not notice. For example, a follower
+     * without a leader may write nothing to its faulty disk. The fault counts as proven if it is
+     * proven on at least one node and was skipped on none.
      */
     public static FaultOutcome onSome(List<FaultOutcome> parts) {
         return provenBeside(Status.INDETERMINATE, parts);
@@ -37,7 +37,7 @@ public final class Findings {
 
     /**
      * Combines outcomes of healing. The fault is gone if each node either healed it or did not have
-     * it. For example, a dead node was skipped when the others were paused.
+     * it. For example, a pause skips a node that is already dead.
      */
     public static FaultOutcome gone(List<FaultOutcome> parts) {
         return provenBeside(Status.SKIPPED, parts);

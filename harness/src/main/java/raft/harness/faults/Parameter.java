@@ -16,7 +16,7 @@ public record Parameter(String name, long min, long max, List<Long> drawn) {
     public Parameter {
         drawn = List.copyOf(drawn);
         if (drawn.isEmpty() || drawn.stream().anyMatch(value -> value < min || value > max)) {
-            throw new IllegalArgumentException(name + " draws outside of its range: " + drawn);
+            throw new IllegalArgumentException(name + " needs values within its range: " + drawn);
         }
     }
 

@@ -52,7 +52,7 @@ public record PlannedFault(
         }
     }
 
-    /** Creates a fault that selects the kind's own target and ends at its time. */
+    /** Creates a fault that selects the kind's own target and ends at {@code endMillis}. */
     public PlannedFault(
             long id,
             FaultKind kind,
@@ -73,7 +73,7 @@ public record PlannedFault(
                 parameters);
     }
 
-    /** Creates a fault that starts at its time and has the kind's default parameters. */
+    /** Creates a fault without triggers and with the kind's default parameters. */
     public PlannedFault(
             long id, FaultKind kind, long startMillis, long endMillis, List<String> order) {
         this(id, kind, Trigger.TIME, startMillis, endMillis, order, kind.complete(new TreeMap<>()));
@@ -132,9 +132,9 @@ public record PlannedFault(
      *
      * @param target see {@link Target}; the kind's own target if null
      * @param trigger see {@link Trigger#parse}; "time" if null
-     * @param until as {@code trigger}
-     * @param order all members if null
-     * @param parameters of this kind of fault; missing ones get their default values
+     * @param until same format as {@code trigger}
+     * @param order the order of the nodes; all members if null
+     * @param parameters the kind's parameters; missing ones get their default values
      * @param resolved the concrete action, known after the fault was injected; ignored when read
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -165,7 +165,7 @@ public record PlannedFault(
         }
 
         /**
-         * @param members of the cluster
+         * @param members the cluster's members
          * @throws IllegalArgumentException if a value is invalid; the message says which
          */
         public PlannedFault fault(List<String> members) {

@@ -11,17 +11,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An order of faults that found published bugs. Single random faults rarely come in such an order.
+ * A sequence of faults that has revealed published bugs. Random faults rarely form such a sequence.
  *
- * <p>A recipe becomes a few planned faults with targets and events. So a plan shows what happens,
- * users can write their own, and a replay repeats it.
+ * <p>A recipe becomes a few planned faults with targets and triggers. So the plan shows every step,
+ * a replay repeats them, and users can write their own sequences.
  */
 // List.of returns a list that cannot change.
 @SuppressWarnings("ImmutableEnumChecker")
 public enum Recipe {
     /**
-     * A node that was cut off returns and becomes the leader. Then a node joins it that was cut off
-     * even longer.
+     * A node that was cut off returns and becomes the leader. It must then update a node that was
+     * cut off even longer.
      */
     PARTITION_STALE_LEADER(
             Family.PARTITION,
@@ -45,7 +45,7 @@ public enum Recipe {
      * One fault of a recipe. Start and end are percentages of the time that the recipe gets.
      *
      * @param trigger may refer to other steps by their number, from 1
-     * @param until as {@code trigger}
+     * @param until same format as {@code trigger}
      */
     private record Step(
             FaultKind kind,
@@ -85,13 +85,13 @@ public enum Recipe {
     }
 
     /**
-     * The first node is away until the leader is. The second one is away in between, and catches
-     * up. When the leader is away, only the second node has the newest log, or a node that was
-     * never away.
+     * Takes one follower away. Then a second follower leaves, returns and catches up. Finally the
+     * leader leaves, and the first follower returns. The next leader is the second follower, or a
+     * node that was never away.
      *
-     * <p>With three nodes, the second one must win that election, because the first one lacks
-     * entries. While both are away, the leader is alone. It keeps the writes that it receives then,
-     * so it usually wins the election when the second node returns.
+     * <p>With three nodes, the second follower must win, because the first one lacks entries. The
+     * old leader is alone while both followers are away. It keeps the writes that it receives then,
+     * so it is usually elected again when the second follower returns.
      */
     private static Step[] staleLeader(FaultKind one, FaultKind leader) {
         return new Step[] {
@@ -116,7 +116,7 @@ public enum Recipe {
         return steps.stream().map(Step::kind).collect(Collectors.toSet());
     }
 
-    /** Whether this fault is the last one of the recipe, so that the order is complete. */
+    /** Whether this fault is the last one of the recipe, so that the sequence is complete. */
     boolean isCompletedBy(PlannedFault fault) {
         Step last = steps.getLast();
         return fault.kind() == last.kind && fault.target() == last.target;

@@ -6,15 +6,15 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The node that a fault selects first. Except for {@link #ANY} and {@link #LEADER}, it is only a
- * node that another fault keeps away if no other node is left.
+ * The node that a fault selects first. All targets except {@link #ANY} and {@link #LEADER} avoid
+ * nodes that another fault keeps away, if possible.
  */
 public enum Target {
     /** The first node in the plan's random order. */
     ANY,
     LEADER,
     NOT_LEADER,
-    /** The node that was kept away by a fault and returned last. */
+    /** The node that most recently returned after a fault had kept it away. */
     REJOINED_LAST,
     /**
      * The node with the lowest commit index. If nodes do not report one, it is the node that was
@@ -26,8 +26,8 @@ public enum Target {
     public static final int DRAWN = 9;
 
     /**
-     * Returns a random target for a generated plan. Kinds that select any node follow the state of
-     * the cluster in a third of the cases.
+     * Returns a random target for a generated plan. In a third of the cases, {@link #ANY} is
+     * replaced by a target that depends on the state of the cluster.
      *
      * @param number a random number from 0 to {@link #DRAWN} - 1
      */

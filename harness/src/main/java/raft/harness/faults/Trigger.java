@@ -75,7 +75,7 @@ public sealed interface Trigger {
     /**
      * Another fault of the same plan has reached this stage.
      *
-     * @param id of the other fault
+     * @param id the other fault's id
      */
     record OfFault(long id, Stage stage) implements Trigger {
         @Override
@@ -84,9 +84,9 @@ public sealed interface Trigger {
         }
     }
 
-    /** How far a fault has come. */
+    /** The progress of a fault. */
     enum Stage {
-        /** The fault has its effect. */
+        /** The fault has been injected. */
         STARTED,
         /** The fault is healed. */
         ENDED,

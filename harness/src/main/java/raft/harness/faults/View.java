@@ -11,7 +11,7 @@ import java.util.Set;
  * @param leader the current leader, or null if none is known
  * @param voters voters of the committed configuration; if it is empty, all members count as voters
  * @param away nodes that an active fault keeps from working with a majority
- * @param rejoined nodes that were away and returned, the last one first
+ * @param rejoined nodes that were away and returned, most recent first
  * @param behind nodes that have not caught up, the furthest behind first
  */
 public record View(

@@ -26,7 +26,7 @@ public final class Acknowledged {
     /**
      * Returns one sentence for each contradiction, at most {@value #LINES_MAX}.
      *
-     * @param history of a system that reports the term and log index of each write
+     * @param history the history of a system that reports the term and log index of each write
      * @param startMillis when the history began, on the clock of {@link Judgment#millis}
      */
     public static List<Judgment> lost(History history, long startMillis) {

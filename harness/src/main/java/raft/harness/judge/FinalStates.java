@@ -97,7 +97,7 @@ public final class FinalStates {
                     .append(member)
                     .append(
                             state == null
-                                    ? " does not say"
+                                    ? " reports no hash"
                                     : " has applied index " + state.appliedIndex);
         }
         return words.toString();

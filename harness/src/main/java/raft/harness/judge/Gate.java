@@ -29,8 +29,8 @@ public record Gate(String name, boolean passed, String words) {
      * how the system behaves.
      *
      * <p>Generated plans leave at least a third of the time without faults, and no run of a correct
-     * system came below 40 %. A plan that prevents a majority nearly all the time shows too little
-     * as well.
+     * system fell below 40 %. A plan that prevents a majority nearly all the time also fails the
+     * gate, because it shows too little.
      */
     private static final double DECIDED_SHARE_MIN = 0.1;
 
@@ -57,7 +57,7 @@ public record Gate(String name, boolean passed, String words) {
      * @param choice the requested faults. Each request must have been proven at least once, unless
      *     it was skipped and the user did not name it. Every fault that may have been active must
      *     be proven gone.
-     * @param ratePerSecond the requested rate, or 0 if clients may be slow or rarely overlap
+     * @param ratePerSecond the requested rate, or 0 to skip the gates for rate and overlap
      * @param concurrency number of client processes; a single one cannot overlap with another
      * @param nodeCount number of nodes; with a single one the leader cannot change
      */
@@ -168,8 +168,8 @@ public record Gate(String name, boolean passed, String words) {
                         + (unhealed == 0 ? "" : ", " + unhealed + " not proven to be healed")
                         + (!proven.isEmpty() && !met
                                 ? missedLeader
-                                        ? ", but nobody knew which node was the leader"
-                                        : ", but the last fault of the order never started"
+                                        ? ", but the leader was never known"
+                                        : ", but the recipe's last fault never started"
                                 : "")
                         + (onlySkipped ? ", skipped: " + reason(faults.getFirst()) : "");
         boolean enough = met || (onlySkipped && !request.insisted());
@@ -227,7 +227,7 @@ public record Gate(String name, boolean passed, String words) {
                             changed
                                     + " of "
                                     + aimed.size()
-                                    + " faults that took the leader away led to another one"));
+                                    + " faults that disabled the leader led to a new leader"));
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
  * What one judge says about a run. The checker is a judge, and so are the rules of Raft, the
  * comparison of final states, the gates and the harness itself.
  *
- * @param rule name of the rule that was broken or could not be judged, for example "vote (§5.2)".
+ * @param rule name of the rule that was broken or could not be judged, for example "terms (§5.1)".
  *     Two runs fail in the same way if they break the same rule
  * @param words what happened, as text for the user; "" if valid
  * @param millis when it happened, on the clock of {@link Transition#millis}; -1 if unknown
@@ -61,7 +61,7 @@ public record Judgment(Outcome outcome, String rule, String words, long millis) 
         return all.isEmpty() ? VALID : worstFirst(all).getFirst();
     }
 
-    /** Sorts the judgments on one run. Those with the same outcome keep their order. */
+    /** Sorts judgments, worst first. Those with the same outcome keep their order. */
     public static List<Judgment> worstFirst(List<Judgment> all) {
         return all.stream().sorted(Comparator.comparing(Judgment::outcome).reversed()).toList();
     }

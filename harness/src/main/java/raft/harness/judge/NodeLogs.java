@@ -37,7 +37,7 @@ public final class NodeLogs {
      * #LINES_MAX}. The line after a crash report is added, because it often names the cause.
      *
      * @param runFolder folder with nodes/ID/node.log
-     * @param failures more patterns of such lines
+     * @param failures regular expressions for further lines that count as violations
      */
     public static List<Judgment> findings(Path runFolder, List<String> failures)
             throws IOException {

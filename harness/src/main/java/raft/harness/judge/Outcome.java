@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 /**
  * How a run ended, with the label and exit status of each outcome. The exit statuses are Jepsen's.
  *
- * <p>The order is that of {@link Judgment#merge}: a later outcome wins over an earlier one.
+ * <p>The outcomes are declared from best to worst. {@link Judgment#merge} relies on this order.
  */
 public enum Outcome {
     /** The history is linearizable, and there is enough evidence to say so. */

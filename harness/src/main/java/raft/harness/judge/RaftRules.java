@@ -18,9 +18,8 @@ import java.util.function.BiFunction;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The rule book: checks Raft's rules on what nodes report about themselves, and collects all broken
- * rules of a run. This works for every Raft. Missing reports never break a rule, so silence proves
- * nothing.
+ * Checks the nodes' own reports against Raft's rules, and collects all broken rules of a run. This
+ * works for every Raft implementation. A missing report never counts as a broken rule.
  */
 public final class RaftRules {
     private static final int BROKEN_MAX = 20;
@@ -50,7 +49,7 @@ public final class RaftRules {
     /**
      * An entry that a node committed.
      *
-     * @param term of the entry
+     * @param term the entry's term
      * @param nodeTerm the node's own term at that time
      */
     private record Committed(long term, String node, long nodeTerm) {}
@@ -58,7 +57,7 @@ public final class RaftRules {
     /**
      * An entry in a node's log.
      *
-     * @param content equal for equal entries
+     * @param content any object that is equal only for equal entries
      * @param next another entry with the same index
      */
     private record Held(
@@ -70,7 +69,7 @@ public final class RaftRules {
         long number;
         long term;
 
-        /** Since the last start of the process. */
+        /** The last reported commit index; 0 after a restart. */
         long commitIndex;
     }
 
@@ -79,8 +78,8 @@ public final class RaftRules {
     }
 
     /**
-     * @param judge gets the name of a broken rule and what happened. A simulator can add what only
-     *     it knows, for example the exact time
+     * @param judge creates a judgment from the name of a broken rule and a description. A simulator
+     *     can add details, for example the exact time
      */
     public RaftRules(BiFunction<String, String, Judgment> judge) {
         this.judge = judge;
@@ -187,7 +186,7 @@ public final class RaftRules {
         }
     }
 
-    /** Only terms that are on the disk count. A node may forget others when it is killed. */
+    /** Checks that a durable term never decreases. A killed node may forget an unsynced term. */
     private void reaches(String name, Node node, long term) {
         if (term < node.term) {
             broken("terms (§5.1)", name + " went back from term " + node.term + " to term " + term);
@@ -242,8 +241,8 @@ public final class RaftRules {
 
     /**
      * Checks the log of a new leader. It must have every entry that was committed in an earlier
-     * term. A candidate can win an old term when the cluster is already in a newer one, because a
-     * vote arrived late. It may lack what the newer term committed.
+     * term. If a vote arrives late, a candidate can win an old term while the cluster is already in
+     * a newer one. Such a leader may lack the entries that were committed in the newer term.
      *
      * @param firstIndex the first index that the log still has
      * @param termAt returns the term of an entry, or -1 if the log does not have it
@@ -286,7 +285,7 @@ public final class RaftRules {
      * Checks an entry of a node's log. If another log has an entry with the same index and term, it
      * must be the same entry, and so must the one before it.
      *
-     * @param content equal for equal entries
+     * @param content any object that is equal only for equal entries
      */
     public void holds(String node, long index, long term, long termBefore, Object content) {
         Held newest = entries.get(index);

@@ -109,7 +109,7 @@ public final class RunRecord {
         }
     }
 
-    /** When a node became the leader of a term, or was first seen as such. */
+    /** When a node became the leader of a term, or was first seen leading it. */
     public record LeaderChange(long timeNanos, String leader, long term) {}
 
     public long workloadNanos;
@@ -129,7 +129,7 @@ public final class RunRecord {
 
     private List<PlannedFault> neverStarted = List.of();
 
-    /** Faults after whose end no operation has succeeded yet. */
+    /** Faults that are active, or healed but not yet followed by a successful operation. */
     private final List<FaultRecord> unrecovered = new ArrayList<>();
 
     private final List<LeaderChange> leaderChanges = new ArrayList<>();
@@ -252,7 +252,7 @@ public final class RunRecord {
         return firstWriteNanos <= nanos;
     }
 
-    /** Records the faults whose time or event did not come. */
+    /** Records the planned faults that never started. */
     public void neverStarted(List<PlannedFault> planned) {
         neverStarted = List.copyOf(planned);
     }

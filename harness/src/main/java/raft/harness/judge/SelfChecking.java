@@ -5,8 +5,8 @@ import java.util.List;
 /** A cluster that can see the state of its nodes and checks rules across them after every step. */
 public interface SelfChecking {
     /**
-     * Returns the broken rules, the first one first. If the list is not empty, the run ends early,
-     * because later results would mean nothing.
+     * Returns the broken rules, oldest first. If the list is not empty, the run ends early, because
+     * later results would mean nothing.
      */
     List<Judgment> brokenRules();
 }

@@ -1,8 +1,9 @@
 /**
- * Judges a finished run, beside the checker: did the faults take effect, is there enough evidence,
- * did an acknowledged write get lost, did a node crash?
+ * Judges a finished run, in addition to the checker: did the faults take effect, is there enough
+ * evidence, did an acknowledged write get lost, did a node crash?
  *
- * <p>Must not know: how a run is driven. Read first: {@link raft.harness.judge.Gate}.
+ * <p>This package must not know how a run is driven. Start reading at {@link
+ * raft.harness.judge.Gate}.
  */
 @NullMarked
 package raft.harness.judge;

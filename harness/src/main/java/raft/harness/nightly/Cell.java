@@ -18,11 +18,11 @@ public record Cell(String workload, String faults, String cluster, int nodes) {
     }
 
     /**
-     * Returns all combinations, ordered so that a night covers as many different pairs as possible,
-     * however early it ends.
+     * Returns all combinations, ordered so that a night covers as many different pairs of values as
+     * possible, even if it ends early.
      *
-     * <p>An example of a pair is a workload and a fault family. The next cell is always the one
-     * whose values and pairs of values occurred least so far. The order depends only on the
+     * <p>A pair is, for example, one workload with one fault family. The next cell is always the
+     * one whose values and pairs of values occurred least so far. The order depends only on the
      * arguments.
      */
     public static List<Cell> matrix(

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A kind of finding in one combination of the matrix.
+ * One kind of failure in one combination of the matrix.
  *
  * <p>A failure is known if an earlier night has the same one, and new otherwise. An earlier night
  * counts as long as its folder exists. Tests that could not decide are not failures.
@@ -26,7 +26,7 @@ record Finding(String combination, String finding) {
     /**
      * Returns the failure that a test has found, or null if it found none.
      *
-     * @param explanation explains contradicting answers, otherwise null
+     * @param explanation the checker's explanation of a violation, or null
      */
     static @Nullable Finding of(String combination, Outcome outcome, @Nullable String explanation) {
         return switch (outcome) {

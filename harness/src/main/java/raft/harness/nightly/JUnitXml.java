@@ -11,9 +11,9 @@ import java.util.stream.Stream;
  * Writes the results of a night as JUnit XML for CI.
  *
  * <p>Each combination is one test case with the same name every night, so that CI can show its
- * history. Its result is the worst one of the night. A violation is a failure, and a failed harness
- * is an error. A test case is skipped if it was not tested, is unknown or has too little evidence,
- * because it neither passed nor failed.
+ * history. Its result is the worst one of the night. A violation becomes a JUnit failure, and a
+ * harness error a JUnit error. A combination counts as skipped if it was not tested, its verdict is
+ * unknown, or it has too little evidence.
  */
 final class JUnitXml {
     private JUnitXml() {}

@@ -61,9 +61,9 @@ public final class Night {
         void begins(Path folder, boolean resumed);
 
         /**
-         * Receives what runs next.
+         * Receives the step that starts now.
          *
-         * @param soFar the results until now; a night that is stopped exits with their status
+         * @param soFar the results so far; they decide the exit status if the night is stopped
          */
         void starts(Now now, NightSummary soFar);
 
@@ -77,7 +77,7 @@ public final class Night {
     /**
      * What a night is doing.
      *
-     * @param expectedSeconds how long it will take, from similar tests of this night
+     * @param expectedSeconds expected duration, estimated from similar tests of this night
      * @param leftSeconds the rest of the budget
      */
     public record Now(String test, Instant since, double expectedSeconds, double leftSeconds) {
@@ -189,7 +189,7 @@ public final class Night {
     /**
      * Runs a test and keeps its result.
      *
-     * @param name of the cell or canary
+     * @param name the name of the cell or canary
      */
     private void test(Cell cell, String name, int round, @Nullable String plantedBug)
             throws IOException, InterruptedException {

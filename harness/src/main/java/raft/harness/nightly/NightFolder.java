@@ -35,7 +35,7 @@ public final class NightFolder {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss").withZone(ZoneOffset.UTC);
 
-    /** An interrupted night is resumed until this time after its last test. */
+    /** How long after its last test an interrupted night can still be resumed. */
     private static final Duration RESUMABLE = Duration.ofHours(12);
 
     /** Reads files of other versions, which may have more or fewer fields. */
@@ -127,7 +127,7 @@ public final class NightFolder {
         return path;
     }
 
-    /** Returns when the night began, as at the start of its folder's name. */
+    /** Returns the night's start time, which is the first part of its folder's name. */
     String begin() {
         return path.getFileName().toString().replaceFirst("[-.].*", "");
     }

@@ -76,7 +76,7 @@ public final class NightMerge {
         return results.save(true, null);
     }
 
-    /** A canary is worse if it was not found: the harness may be blind on that machine. */
+    /** A missed canary is worse than a found one: the harness may miss bugs on that machine. */
     private static boolean isWorse(NightRun run, NightRun other) {
         return run.passed() != other.passed()
                 ? other.passed()
@@ -100,13 +100,13 @@ public final class NightMerge {
         return sorted;
     }
 
-    /** Copies the files of a test, and returns the test with its new place. */
+    /** Copies the files of a test, and returns the test with its new paths. */
     private static NightRun copy(Source source, NightFolder night, Set<Finding> earlier)
             throws IOException {
         NightRun run = source.run();
         Path log = night.log(run.cell(), run.round());
         copyTree(source.folder().log(run.cell(), run.round()), log);
-        // The path may be from another machine. Only its end counts.
+        // The path may be from another machine. Use only the part from "runs/" on.
         int inside = run.run().lastIndexOf("/runs/") + 1;
         String folder = "";
         if (inside > 0) {

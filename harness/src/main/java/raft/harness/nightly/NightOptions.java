@@ -8,7 +8,7 @@ import java.util.List;
  * The options of a night, saved in night.json. An unfinished night is resumed only if its options
  * are equal.
  *
- * @param matrix all combinations, also those of the other shards
+ * @param matrix all combinations, including those of the other shards
  * @param budgetMillis no test starts after the tests have taken this long in total
  * @param timeMillis how long clients send requests in each test
  * @param rate operations started per second

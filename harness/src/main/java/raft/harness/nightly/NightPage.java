@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The page of a night, written for a reader with ten seconds: the result in one line, the failures,
- * and the matrix. Everything else follows below.
+ * The HTML page of a night. The most important parts come first: the result in one line, the
+ * failures, and the matrix.
  */
 public final class NightPage {
     private static final int NIGHTS_COMPARED = 60;
@@ -82,7 +82,7 @@ public final class NightPage {
         if (now != null) {
             notice(
                     String.format(
-                            "%s (since %s UTC). Reload this page to see more. If this was long"
+                            "%s (since %s UTC). Reload this page to see more. If that was long"
                                     + " ago, the night was interrupted.",
                             now, now.since().toString().substring(11, 16)));
         }

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The results of a night until now, and the files that show them. */
+/** The results of a night so far, and the files that show them. */
 final class NightResults {
     /**
-     * A planted bug may stay hidden for one or two seeds. After three misses, the harness is
-     * considered blind.
+     * A planted bug may stay hidden for one or two seeds. After three misses, the night's valid
+     * results cannot be trusted.
      */
     static final int CANARY_TRIES = 3;
 
@@ -25,7 +25,7 @@ final class NightResults {
     /** Problems of the night itself. */
     final List<String> problems = new ArrayList<>();
 
-    /** Shards of a merged night that have no results, or not all. */
+    /** Shards of a merged night whose results are missing or incomplete. */
     final List<Shard> missing = new ArrayList<>();
 
     /** How many planted bugs the simulation found, and how many there were. */
@@ -52,7 +52,7 @@ final class NightResults {
     }
 
     /**
-     * @param name of the cell or canary
+     * @param name the name of the cell or canary
      */
     boolean has(String name, int round) {
         return runs.stream().anyMatch(run -> run.cell().equals(name) && run.round() == round);
@@ -66,7 +66,7 @@ final class NightResults {
         return runs.stream().anyMatch(run -> run.cell().equals(name(canary)) && run.isViolation());
     }
 
-    /** Returns the canaries that were not found, in any of their tests. */
+    /** Returns the canaries that were missed in all of their tries. */
     private List<NightOptions.Canary> missed() {
         return options.canaries().stream()
                 .filter(canary -> has(name(canary), CANARY_TRIES - 1))

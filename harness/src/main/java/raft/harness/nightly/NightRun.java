@@ -17,7 +17,7 @@ import java.util.List;
  *
  * @param verdict {@link Outcome#label}
  * @param operations number of operations that clients started
- * @param seconds how long clients sent requests
+ * @param seconds duration of the run, without starting the cluster and checking
  * @param run the run's folder, or "" if there is none
  * @param cell id of the cell in the matrix, or for example "canary, docker" for a canary
  * @param plantedBug the bug of a canary; null for a test of the system
@@ -25,8 +25,8 @@ import java.util.List;
  * @param throughput successes per second
  * @param longestUnavailableMillis longest time between two successes, -1 if unknown
  * @param explanation explanation of a violation, otherwise null
- * @param reasons why the verdict is not better
- * @param known whether the test failed as in an earlier night; {@link Finding} has the rule
+ * @param reasons the reasons for the verdict, including failed gates
+ * @param known whether an earlier night had the same failure; see {@link Finding}
  * @param repeat the exact command that repeats the test
  * @param explain the command that explains the verdict
  */
@@ -81,14 +81,14 @@ public record NightRun(
         return Collections.max(runs, Comparator.comparing(run -> Outcome.of(run.verdict())));
     }
 
-    /** Returns the command that explains a test: by its folder, or by its log if it has none. */
+    /** Returns the command that explains a test, or prints its log if the test has no folder. */
     static String explain(String run, Path log) {
         return run.isEmpty()
                 ? "cat " + ShortPath.argument(log)
                 : "./raft why " + ShortPath.argument(Path.of(run));
     }
 
-    /** Returns this test with its folder in another place. */
+    /** Returns a copy of this test for a folder that was moved. */
     NightRun movedTo(String folder, String newExplain, boolean isKnown) {
         return new NightRun(
                 verdict,
@@ -113,7 +113,7 @@ public record NightRun(
                 newExplain);
     }
 
-    /** Returns what this test found wrong in the system, or null. A canary does not test it. */
+    /** Returns the failure that this test found, or null. For a canary, it is always null. */
     @Nullable Finding failure() {
         return isCanary() ? null : Finding.of(cell, Outcome.of(verdict), explanation);
     }

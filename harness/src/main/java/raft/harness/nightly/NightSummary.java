@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * @param combinations size of the matrix
  * @param tested number of combinations that were tested at least once
  * @param secondsForAll estimated time to test each combination once
- * @param newFailures number of failures that no earlier night had; {@link Finding} has the rule
- * @param knownFailures number of the other failures
+ * @param newFailures number of failures that no earlier night had; see {@link Finding}
+ * @param knownFailures number of failures that an earlier night had too
  * @param runs number of tests; this and all further numbers leave out the canaries
  * @param counts number of tests with each verdict
  * @param flakeRate share of tests whose verdict differs from the most frequent one of their cell
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  *     if this was skipped
  * @param throughput median of successes per second, by cluster
  * @param unavailableMillis median of the longest time without a success, by cluster
- * @param missing shards of a merged night that have no results, or not all
+ * @param missing shards of a merged night whose results are missing or incomplete
  * @param problems problems of the night itself
  */
 public record NightSummary(
@@ -149,7 +149,7 @@ public record NightSummary(
         if (!isSmallPart(tested, combinations) || tested == 0) {
             return "";
         }
-        return "Most combinations are untested. All of them take about "
+        return "Most combinations are untested. Testing all takes about "
                 + duration(secondsForAll)
                 + "; see --budget.";
     }
@@ -194,7 +194,7 @@ public record NightSummary(
         return medians;
     }
 
-    /** Returns the numbers of planted bugs: caught, and all. */
+    /** Returns the number of caught bugs and the number of all planted bugs. */
     int[] scores() {
         return new int[] {score, scoreOf};
     }

@@ -31,8 +31,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Sends administrative requests to the system under test: change the voters, transfer leadership,
  * take a snapshot, start an election. It uses the client protocol. If a server refuses a request as
- * unsupported, the fault is skipped and the server's message is the reason. Called only in the lane
- * for such requests.
+ * unsupported, the fault is skipped and the server's message is the reason. Not thread-safe: the
+ * injector calls it from one thread.
  */
 public final class Administration {
     private static final long CALL_MILLIS = 5_000;
@@ -109,10 +109,7 @@ public final class Administration {
                 leads && now.term() > termBefore ? Status.INSTALLED : Status.INDETERMINATE,
                 before == null
                         ? "no leader was known before"
-                        : before.node()
-                                + " led term "
-                                + termBefore
-                                + " and said that it hands over",
+                        : before.node() + " led term " + termBefore + " and agreed to hand over",
                 to + " is " + now.role() + " of term " + now.term());
     }
 
@@ -218,16 +215,16 @@ public final class Administration {
     }
 
     /**
-     * Returns why a voter must not be removed, or null if it may be. A fault may also empty its
-     * disk. Then it starts as one of the cluster's first members again, and a majority of these
-     * would begin a second cluster.
+     * Returns why a voter must not be removed, or null if it may be. A fault may also wipe the
+     * removed node's disk, and the node then starts as an initial member again. If a majority of
+     * the initial members did that, they would form a second cluster.
      *
-     * @param first the cluster's first members
+     * @param first the cluster's initial members
      */
     public static @Nullable String whyItMustStay(
             String node, Collection<String> voters, Collection<String> first) {
         if (voters.size() < 3) {
-            return "of " + voters + " none can be removed without losing the quorum";
+            return "none of " + voters + " can be removed without losing the quorum";
         }
         long left = first.stream().filter(one -> !one.equals(node) && voters.contains(one)).count();
         return 2 * left < first.size() ? "at least half of " + first + " must stay voters" : null;
@@ -259,7 +256,7 @@ public final class Administration {
         }
         List<String> before = electorate.voters;
         if (before.contains(node)) {
-            return Findings.of(Status.SKIPPED, node + " votes already; the voters are " + before);
+            return Findings.of(Status.SKIPPED, node + " already votes; the voters are " + before);
         }
         return addVoter(node, before);
     }
@@ -278,7 +275,7 @@ public final class Administration {
         return takeOut(node, before);
     }
 
-    /** Adds a removed voter again. If that was not proven, it can be called again. */
+    /** Adds a removed voter again. May be repeated if the result was not proven. */
     public FaultOutcome restoreVoter(long fault, String node) {
         Electorate electorate = settled();
         if (!electorate.isKnown()) {
@@ -337,7 +334,7 @@ public final class Administration {
         return removed.containsKey(fault);
     }
 
-    /** Restores the initial voters. Does nothing while there is no leader. */
+    /** Restores the initial voters. Gives up if no leader appears in time. */
     public void restoreAll() {
         removed.clear();
         if (!changed) {
@@ -399,7 +396,7 @@ public final class Administration {
                             leader.node()
                                     + " leads term "
                                     + leader.term()
-                                    + ", but no majority of committed voters was seen in it"));
+                                    + ", but no majority of voters was seen in that term"));
         }
         Said said = ask(leader.node(), new Request.Admin.ReadConfiguration());
         List<String> voters =
@@ -493,7 +490,7 @@ public final class Administration {
                                         + "): "
                                         + message);
                 case Reply.Unknown(String message) ->
-                        new Said(null, null, node + " does not know whether it did: " + message);
+                        new Said(null, null, node + " does not know the outcome: " + message);
             };
         } catch (CallException e) {
             return new Said(null, null, node + " did not answer: " + e.getMessage());

@@ -38,7 +38,7 @@ import java.util.function.LongSupplier;
  * that.
  */
 final class ClientLane implements NodeLink.Owner {
-    /** After this time, a new connection is more likely to succeed than the old one. */
+    /** A handshake that takes longer is given up: a new connection is more likely to succeed. */
     private static final long HANDSHAKE_NANOS_MAX = 3_000_000_000L;
 
     private final Map<String, InetSocketAddress> nodes;
@@ -185,7 +185,7 @@ final class ClientLane implements NodeLink.Owner {
             // This may also be a refusal of the whole connection (ID 0). The link then counts as
             // lost, with this message as the reason.
             throw new IOException(
-                    "a reply to no open request, number " + answer.id() + ": " + answer.reply());
+                    "unexpected reply with request ID " + answer.id() + ": " + answer.reply());
         }
         switch (answer.reply()) {
             case Reply.Ok(Result result, long term, long logIndex) ->
@@ -296,7 +296,7 @@ final class ClientLane implements NodeLink.Owner {
         }
     }
 
-    /** Returns the node that comes {@code steps} after another one, in a circle. */
+    /** Returns the node {@code steps} places after this one in name order, wrapping around. */
     private String after(String node, int steps) {
         List<String> sorted = nodes.keySet().stream().sorted().toList();
         return sorted.get((sorted.indexOf(node) + steps) % sorted.size());
@@ -314,8 +314,8 @@ final class ClientLane implements NodeLink.Owner {
     }
 
     /**
-     * Closes the connection that an operation waited for, because a late reply could be taken for
-     * the next one. A handshake in progress continues, so that the next operation can use the
+     * Closes the connection that an operation waited for, because a late reply could be mistaken
+     * for the next one. A handshake in progress continues, so that the next operation can use the
      * connection. On an overloaded machine, starting again each time would keep all clients out.
      */
     private void stopWaiting(Pending op, long now) {

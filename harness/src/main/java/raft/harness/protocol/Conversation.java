@@ -13,9 +13,9 @@ import raft.harness.workload.Retry;
  * Runs one operation as a series of attempts. It decides which request to send next, and how the
  * operation ended. All kinds of clusters use it; it needs neither connections nor a clock.
  *
- * <p>Once an attempt at a write ended without an answer, only an answer from the same session can
- * tell whether the write happened. If a later attempt is refused, that says nothing about the
- * earlier one.
+ * <p>If a write attempt ends without an answer, only an answer from the same session can tell
+ * whether the write happened. If a later attempt is refused, that says nothing about the earlier
+ * one.
  */
 public final class Conversation {
     /**
@@ -98,7 +98,7 @@ public final class Conversation {
     public Next refused(Refusal reason) {
         boolean registering = request() instanceof Request.Session.Register;
         return switch (reason) {
-            // In a session this is the answer to the first attempt that arrived, so it is final.
+            // A session repeats the result of the first attempt that arrived, so this is final.
             case WRONG_TYPE ->
                     end(retry == Retry.BLINDLY && uncertain ? Ending.UNKNOWN : Ending.REFUSED);
             case SESSION_EXPIRED -> {

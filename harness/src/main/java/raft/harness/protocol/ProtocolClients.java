@@ -34,8 +34,8 @@ import java.util.function.LongSupplier;
  * system calls per operation and no hand-over between threads.
  *
  * <p>Every invocation ends with exactly one {@link Completion.Operation}; {@link Outcomes} decides
- * its type. The thread passes it to the sink, or the caller's thread does after {@link #close}. The
- * sink must neither block nor throw.
+ * its type. The clients' thread passes it to the sink; after {@link #close}, the caller's thread
+ * does. The sink must neither block nor throw.
  */
 public final class ProtocolClients implements SystemClients {
     private static final long NANOS_PER_MILLI = 1_000_000;

@@ -42,7 +42,7 @@ public final class StatusProbe implements AutoCloseable {
     private final HttpClient http;
     private final String scheme;
 
-    /** Says whether a node's process accepts connections, or null if it answers requests itself. */
+    /** Checks whether a node's process accepts connections. Null if nodes report their status. */
     private final @Nullable Function<String, CompletableFuture<Boolean>> accepts;
 
     /**
@@ -58,10 +58,10 @@ public final class StatusProbe implements AutoCloseable {
     }
 
     /**
-     * Creates a probe for nodes that may not answer requests for their status.
+     * Creates a probe that also supports nodes without a status endpoint.
      *
-     * @param accepts says whether a node's process accepts connections; the system is asked only
-     *     then. Null if the nodes answer such requests themselves
+     * @param accepts checks whether a node's process accepts connections; if not, the node is
+     *     unreachable. Null if the nodes report their own status
      */
     public StatusProbe(
             SystemUnderTest system,
@@ -127,7 +127,7 @@ public final class StatusProbe implements AutoCloseable {
         if (accepts != null) {
             return CompletableFuture.completedFuture(
                     addresses.keySet().stream()
-                            .map(node -> LogWindow.missing(node, "its system does not show it"))
+                            .map(node -> LogWindow.missing(node, "its system reports no log"))
                             .toList());
         }
         List<CompletableFuture<LogWindow>> answers = new ArrayList<>();

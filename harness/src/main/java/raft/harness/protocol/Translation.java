@@ -35,7 +35,7 @@ public final class Translation {
 
     /**
      * Returns the request for an operation. If the value of a read, write or compare-and-set is a
-     * pair [version, …], the operation is one of a versioned register.
+     * pair [version, …], the operation is on a versioned register.
      *
      * @throws IllegalArgumentException if the protocol has no such request; the message is one
      *     clause

@@ -1,8 +1,10 @@
 /**
- * Translates between histories and the client protocol: operations to requests, results to values.
+ * Talks to nodes that speak the client protocol: client operations, administrative requests and
+ * status.
  *
- * <p>All clusters whose nodes speak the protocol share this package, so an operation means the same
- * in containers and in the simulation. The package must not know how requests are sent.
+ * <p>Containers and the simulation share {@link raft.harness.protocol.Translation} and {@link
+ * raft.harness.protocol.Conversation}, so an operation means the same in both. These two classes do
+ * not know how requests are sent.
  */
 @NullMarked
 package raft.harness.protocol;

@@ -18,9 +18,10 @@ import java.util.stream.IntStream;
  * The smallest part of a history that is still impossible, and why it is impossible.
  *
  * @param summary full sentences that name the operations that contradict each other
- * @param events invocations and completions, in order. An operation that was still open at the
- *     violation has its later completion too
- * @param toNanos when the violation was complete, in nanoseconds since the start of the run
+ * @param events invocations and completions, in order. They include the completions of operations
+ *     that were still open at the violation
+ * @param toNanos the time of the event that proves the violation, in nanoseconds since the start of
+ *     the run
  */
 public record Counterexample(String summary, List<HistoryEvent> events, long toNanos) {
     private static final Pattern NUMBER = Pattern.compile("^\\s*(\\d+)\\s.*");
@@ -49,7 +50,7 @@ public record Counterexample(String summary, List<HistoryEvent> events, long toN
     public static Counterexample of(Verdict.Explanation explanation, HistoryIndex history) {
         BitSet numbers = new BitSet();
         for (HistoryEvent event : explanation.events()) {
-            // In a part of a history, events keep their indexes, so an index is no position.
+            // An excerpt of a history keeps the original indexes, so search for the position.
             IntStream.range(history.firstAt(event.timeNanos()), history.size())
                     .filter(number -> history.event(number).index() == event.index())
                     .findFirst()

@@ -145,8 +145,8 @@ public final class Exports {
     }
 
     /**
-     * Returns for example "write x 3"; a result that differs from the argument follows after an
-     * arrow.
+     * Describes an operation, for example "write x 3". If the result differs from the argument, it
+     * follows after an arrow.
      */
     static String words(HistoryEvent asked, @org.jspecify.annotations.Nullable HistoryEvent ended) {
         StringBuilder words = new StringBuilder(asked.f());

@@ -95,7 +95,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
     /**
      * What the cluster was doing at that time.
      *
-     * @param situation why the node could be wrong, or "" if it is unknown
+     * @param situation how the node came to be wrong, or "" if it is unknown
      * @param surroundings the leaders and the active faults, one sentence each
      */
     public record Context(String situation, List<String> surroundings) {}
@@ -132,14 +132,14 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
                                 fault.endNanos(end) / 1e9,
                                 FaultWords.action(fault.action()),
                                 withoutLeader.contains(fault.name())
-                                        ? " The test knew no leader then, so it chose any node."
+                                        ? " No leader was known, so it hit a random node."
                                         : ""));
             }
         }
         return words.isEmpty() ? List.of("No fault was active.") : words;
     }
 
-    /** Returns the faults that were meant for the leader, but began when the test knew none. */
+    /** Returns the faults that were meant for the leader, but began while no leader was known. */
     private static Set<String> withoutLeader(RunFiles run) {
         Set<String> names = new HashSet<>();
         for (JsonNode fault : run.results().path("faults")) {

@@ -82,8 +82,8 @@ public record FaultSpan(
         List<String> words = words(event.value());
         boolean inject = event.f().equals("inject");
         if (!inject && !event.f().equals("heal")) {
-            // The nemesis of another tool: the history only says that it did something at this
-            // time.
+            // This event comes from another tool's nemesis. Only its time is known, not the
+            // duration of the fault.
             String name = event.f() + " @" + event.index();
             spans.put(
                     name,

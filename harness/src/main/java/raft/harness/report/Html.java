@@ -50,11 +50,11 @@ public final class Html {
     static String resource(String name) {
         try (InputStream in = Html.class.getResourceAsStream(name)) {
             if (in == null) {
-                throw new IllegalStateException("the part " + name + " of the pages is missing");
+                throw new IllegalStateException("the resource " + name + " is missing");
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw new IllegalStateException("the part " + name + " of the pages: " + e, e);
+            throw new IllegalStateException("the resource " + name + " cannot be read: " + e, e);
         }
     }
 
@@ -73,7 +73,7 @@ public final class Html {
             String part = parts.get(template.substring(open + 2, close));
             if (part == null) {
                 throw new IllegalStateException(
-                        "nothing for " + template.substring(open, close + 2));
+                        "no value for " + template.substring(open, close + 2));
             }
             out.append(template, at, open).append(part);
             at = close + 2;

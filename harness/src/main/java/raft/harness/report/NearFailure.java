@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 
 /**
- * Keeps the items of a long run near its failure, or its end if it did not fail. Otherwise, the
- * page would be slow to open. Items must arrive in the order of their times.
+ * Keeps only the items near a run's failure, or near its end if it did not fail. With all items of
+ * a long run, the page would be slow to open. Items must arrive in the order of their times.
  */
 final class NearFailure<T> {
     private final ArrayDeque<T> kept = new ArrayDeque<>();

@@ -61,7 +61,7 @@ record NodeLane(
     private static final String CHANGES = "raft.jsonl";
     private static final int CHANGES_MAX = 6_000;
 
-    /** The measured offset of a correct clock is smaller, even if the machine is busy. */
+    /** Smaller clock offsets are measurement noise, which a busy machine can cause. */
     private static final int CLOCK_NOISE_MILLIS = 100;
 
     private static final int LOG_LINES_MAX = 3000;
@@ -109,8 +109,8 @@ record NodeLane(
     }
 
     /**
-     * Describes the leaders in a part of a run, one sentence each. At the same time there can be
-     * several, for example if one is cut off.
+     * Describes the leaders in a part of a run, one sentence each. There can be several at once,
+     * for example if an old leader is cut off.
      */
     static List<String> leaders(List<NodeLane> lanes, long fromMicros, long toMicros) {
         List<String> words = new ArrayList<>();

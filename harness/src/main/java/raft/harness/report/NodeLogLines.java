@@ -17,7 +17,7 @@ public final class NodeLogLines {
     /**
      * Returns the log lines of a time range, in order; none if the folder has no logs.
      *
-     * @param problems receives a sentence about each thing that cannot be read
+     * @param problems receives a sentence about each file that cannot be read completely
      */
     public static List<Line> between(
             Path runFolder, long fromNanos, long toNanos, Consumer<String> problems) {

@@ -11,10 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Draws the few operations that contradict each other for a terminal, each with its label.
+ * Draws the few operations that contradict each other as text, each with its label.
  *
- * <p>The events keep their order, but the time axis bends: a short operation is as wide as its
- * label, and long operations and gaps share the remaining columns.
+ * <p>The events keep their order, but the time axis is not to scale: a short operation is as wide
+ * as its label, and long operations and gaps share the remaining columns.
  */
 public final class OperationsPicture {
     private static final int LABEL_MOST = 24;
@@ -83,8 +83,8 @@ public final class OperationsPicture {
         picture.axis(lines);
         Map<Object, char[]> rows = new LinkedHashMap<>();
         for (Operation operation : picture.operations) {
-            // Labels beside the operations need a row for each. So does an operation without an end
-            // if its process continues.
+            // An operation gets its own row if the labels do not fit, or if it has no end and its
+            // process starts another one.
             boolean alone = !labelsFit || (operation.to < 0 && picture.continues(operation));
             Object row = alone ? operation : operation.process;
             picture.draw(operation, rows.computeIfAbsent(row, _ -> picture.blank()));

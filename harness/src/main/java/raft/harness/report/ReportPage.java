@@ -156,7 +156,7 @@ public final class ReportPage {
             problems.add(
                     String.format(
                             Locale.ROOT,
-                            "the timeline and charts hold %,d of %,d operations, from %.1f s to"
+                            "the timeline and charts show %,d of %,d operations, from %.1f s to"
                                     + " %.1f s; './raft history open RUN --since … --until …'"
                                     + " shows another part",
                             data.operationCount(),
@@ -453,7 +453,7 @@ public final class ReportPage {
 
     private void counts(StringBuilder out) {
         out.append("<h3>Operations</h3><div class=\"scroll\"><table><thead><tr><th>operation</th>");
-        for (String name : List.of("begun", "ok", "failed", "unknown")) {
+        for (String name : List.of("started", "ok", "failed", "unknown")) {
             out.append("<th class=\"num\">").append(name).append("</th>");
         }
         out.append("</tr></thead><tbody>");

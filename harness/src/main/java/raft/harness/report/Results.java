@@ -18,13 +18,13 @@ import java.util.Map;
  * @param seconds from the first operation to the end of the final reads
  * @param secondsToFirstOperation from the start of this process; -1 if there was no operation
  * @param run the run's folder
- * @param system name and version of the system under test, for example "etcd 3.5.16"; null if the
- *     version is unknown
+ * @param system name and version of the system under test, for example "etcd 3.5.16"; if the
+ *     version is unknown, the name of the image or null
  * @param explanation which operations contradict each other; null unless there is a violation
  * @param counterexample the smallest impossible part of the history that was found, as history
  *     lines; null unless there is a violation
- * @param reasons why the verdict is not better: failed gates, failures, or where the check stopped
- * @param brokenRules all broken rules, with their times
+ * @param reasons broken rules, errors, and why the check gave up; failed gates are in {@code gates}
+ * @param brokenRules all broken rules except linearizability, with their times
  * @param linearizability the checker's own verdict, before the gates are applied: "valid",
  *     "violation", "unknown" or "not-checked"
  * @param counts by operation, then by outcome (invoke, ok, fail, info)
@@ -55,7 +55,7 @@ public record Results(
         String repeat) {
 
     /**
-     * A rule that nodes broke, besides linearizability.
+     * A broken rule other than linearizability.
      *
      * @param millis when it happened; -1 if it was only noticed at the end
      * @param words what happened, with the names of the nodes

@@ -232,7 +232,7 @@ public final class RunList {
                                 + "'; './raft history list' lists the runs"
                         : "'"
                                 + word
-                                + "' fits "
+                                + "' matches "
                                 + names.size()
                                 + " runs: "
                                 + String.join(", ", names.subList(0, Math.min(4, names.size())))

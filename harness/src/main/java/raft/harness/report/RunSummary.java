@@ -28,11 +28,11 @@ import java.util.Map;
  * @param started start time in UTC, for example "2026-11-24 02:19:12"
  * @param cluster "docker", "sim", "bin" (programs of the user) or "import"
  * @param operations number of operations that clients started, -1 if unknown
- * @param seconds how long clients sent requests
+ * @param seconds duration of the run
  * @param bytes size of the history, -1 if there is none
  * @param longestUnavailableMillis longest time between two successes
  * @param succeeded number of operations that ended with ok, -1 if unknown
- * @param why the first sentence that explains the verdict, unless it is valid
+ * @param why the main reason for the verdict; "" if it is valid
  * @param repeat the command that repeats the run
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -129,7 +129,7 @@ public record RunSummary(
         try {
             return Double.parseDouble(text(in, texts, "seconds"));
         } catch (NumberFormatException e) {
-            throw new StreamReadException(in, "seconds is no number", e);
+            throw new StreamReadException(in, "seconds is not a number", e);
         }
     }
 
@@ -137,7 +137,7 @@ public record RunSummary(
         try {
             return Long.parseLong(text(in, texts, name));
         } catch (NumberFormatException e) {
-            throw new StreamReadException(in, name + " is no number", e);
+            throw new StreamReadException(in, name + " is not a number", e);
         }
     }
 

@@ -31,8 +31,8 @@ public final class RunsPage {
                                 .append("</b></li>"));
         body.append("</ul></div></div>");
         if (runs.isEmpty()) {
-            body.append("<section><p>No run is saved yet. <code>./raft test</code> makes the");
-            body.append(" first.</p></section>");
+            body.append("<section><p>There are no runs yet. <code>./raft test</code> starts");
+            body.append(" one.</p></section>");
         } else {
             table(body);
             matrix(body, runs);
@@ -91,9 +91,10 @@ public final class RunsPage {
                         .add(run);
             }
         }
-        body.append("<section id=\"matrix\"><h2>Verdicts</h2><p class=\"small muted\">Valid of");
-        body.append(" all; runs with a planted bug are left out. A cell leads to its newest run");
-        body.append(" that is not valid.</p><div class=\"scroll\"><table class=\"matrix\">");
+        body.append("<section id=\"matrix\"><h2>Verdicts</h2><p class=\"small muted\">Each cell");
+        body.append(" shows valid runs / all runs, and links to its newest failed run, if any.");
+        body.append(" Runs with a planted bug are left out.</p>");
+        body.append("<div class=\"scroll\"><table class=\"matrix\">");
         body.append("<thead><tr><th>workload · faults</th>");
         columns.forEach(c -> body.append("<th>").append(Html.text(c)).append("</th>"));
         body.append("</tr></thead><tbody>");

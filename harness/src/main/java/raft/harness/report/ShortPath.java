@@ -3,8 +3,8 @@ package raft.harness.report;
 import java.nio.file.Path;
 
 /**
- * Paths for people. A path below the current folder becomes relative: it fits on a line, and
- * commands with it also work if the files were copied to another machine.
+ * Formats paths for display. A path below the current folder becomes relative: it fits on a line,
+ * and commands with it also work if the files were copied to another machine.
  */
 public final class ShortPath {
     private ShortPath() {}
@@ -16,12 +16,12 @@ public final class ShortPath {
         return (full.startsWith(here) ? here.relativize(full) : full).toString();
     }
 
-    /** Returns the path as a word of a shell command. */
+    /** Returns the path, quoted for a shell command if necessary. */
     public static String argument(Path path) {
         return quoted(of(path));
     }
 
-    /** Returns any word as a shell must read it. */
+    /** Quotes a word for a shell command, if necessary. */
     public static String quoted(String word) {
         return word.matches("[\\w./:=,@%+~-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }

@@ -11,12 +11,12 @@ import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
- * Explains in one or two sentences why a node could be wrong at some moment: which node was the
- * leader, and what kept the node from knowing it.
+ * Explains in one or two sentences how a node came to be wrong: which node was the leader, and what
+ * kept the node from knowing it.
  */
 final class Situation {
     /**
-     * @param toNanos when the node noticed its end; Long.MAX_VALUE if it never did
+     * @param toNanos when the node stopped acting as the leader; Long.MAX_VALUE if it never did
      */
     private record Leadership(long fromNanos, long toNanos, String node, long term) {}
 

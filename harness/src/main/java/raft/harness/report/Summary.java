@@ -32,7 +32,7 @@ public final class Summary {
         }
         if (results.counterexample() != null) {
             lines.add("");
-            lines.add("The operations concerned:");
+            lines.add("The operations involved:");
             results.counterexample().forEach(line -> lines.add("  " + line));
         }
         if (!lines.isEmpty()) {

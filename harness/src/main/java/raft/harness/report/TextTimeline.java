@@ -193,9 +193,9 @@ public final class TextTimeline {
         lines.add(
                 String.format(
                         Locale.ROOT,
-                        "  a column is %s; a full bar is the number on the left",
+                        "  each column covers %s; the number on the left is the tallest bar",
                         time((toNanos - fromNanos) / columns)));
-        lines.add("  to see operations one by one: --from, --to, --key or --process");
+        lines.add("  to see operations one by one: --since, --until, --key or --process");
     }
 
     private void bars(String name, int[] counts) {

@@ -1,4 +1,4 @@
-/** Results of a run for people: the summary, the HTML page, and exports for other tools. */
+/** Presents the results of a run: the summary, the HTML page, and exports for other tools. */
 @NullMarked
 package raft.harness.report;
 

@@ -21,11 +21,11 @@ import java.util.Set;
  * Checks whether the client of another system tells the truth, before a run blames the system.
  *
  * <p>The test takes about three seconds. It uses its own keys and leaves no trace in the history.
- * It finds the mistakes that look like a bug of the system: a write that is reported as failed and
- * happens nevertheless, a compare-and-set in two steps, and values that change on their way.
+ * It finds the mistakes that look like a bug of the system: a write that is reported as failed but
+ * takes effect, a compare-and-set that is not atomic, and values that change in transit.
  */
 final class ClientSelfTest {
-    /** No workload uses keys from here on. */
+    /** Workloads use only lower keys. */
     private static final long FIRST_KEY = 1_000_000;
 
     /** Number of the first client process. The workload's processes start at 0. */
@@ -223,7 +223,7 @@ final class ClientSelfTest {
         }
     }
 
-    /** Creates an operation of the client with this number, which belongs to one node. */
+    /** Creates an operation for a client. Each client always asks the same node. */
     private Invocation invocation(String f, Value key, Value value, int client) {
         List<String> nodes = cluster.nodes();
         int number = client % Math.max(2, nodes.size());
@@ -232,7 +232,7 @@ final class ClientSelfTest {
                 process, nodes.get(number % nodes.size()), f, key, value, timeoutNanos);
     }
 
-    /** Runs operations at the same time and returns their ends, in the same order. */
+    /** Runs operations at the same time and returns their completions, in the same order. */
     private List<Completion.Operation> all(List<Invocation> asked) throws InterruptedException {
         asked.forEach(cluster::invoke);
         Map<Long, Completion.Operation> ended = new HashMap<>();

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /**
  * What is known about the cluster during a run: the leader, the nodes that faults keep away, and
  * the nodes that have not caught up. The interpreter passes on everything that it learns, and asks
- * whether the event has happened for which a fault waits.
+ * whether a fault's trigger has fired.
  */
 final class ClusterState {
     private final List<String> members;
@@ -42,16 +42,16 @@ final class ClusterState {
 
     private final Set<Long> ended = new HashSet<>();
 
-    /** Nodes that were away and returned, the last one first. */
+    /** Nodes that were away and returned, most recent first. */
     private final List<String> rejoined = new ArrayList<>();
 
     /**
-     * Nodes that were away and have not caught up, the first one first. The value is the commit
-     * index that the node must reach.
+     * Nodes that were away and have not caught up, in the order in which they left. The value is
+     * the commit index that the node must reach.
      */
     private final Map<String, Long> behind = new LinkedHashMap<>();
 
-    /** How many log lines contain each text for which a fault waits. */
+    /** The number of matching lines for each {@code log-line} trigger, by its text. */
     private final Map<String, Long> lineCounts = new TreeMap<>();
 
     ClusterState(List<String> members, FaultPlan plan) {
@@ -70,8 +70,8 @@ final class ClusterState {
     }
 
     /**
-     * Returns whether the leader must be awaited before a fault can select it. Nodes that never
-     * report a term do not report their leader either.
+     * Returns whether a fault that needs the leader must wait for one. It does not wait if the
+     * nodes report no terms, because such nodes report no leader either.
      */
     boolean awaitsLeader() {
         return leader == null && (seesTerms() || !wasObserved);
@@ -104,8 +104,8 @@ final class ClusterState {
     }
 
     /**
-     * Returns whether a working cluster must elect another leader while this action lasts. It takes
-     * the leader away, but a majority of the voters remains.
+     * Returns whether a working cluster must elect another leader while this action lasts. This is
+     * the case if the action takes the leader away but leaves a majority of the voters.
      */
     boolean mustElect(FaultAction action) {
         Set<String> away = away();
@@ -128,7 +128,7 @@ final class ClusterState {
         };
     }
 
-    /** Returns whether this system shows such events. Some systems never report a term. */
+    /** Returns whether this trigger can be observed. Some systems never report a term. */
     boolean canSee(Trigger trigger) {
         return !(trigger instanceof Trigger.LeaderElected) || seesTerms();
     }
@@ -177,7 +177,7 @@ final class ClusterState {
         ended.add(id);
         Set<String> away = away();
         Set<String> returned = awayBy.getOrDefault(id, Set.of());
-        // Not in the order of the set, which changes with every start of the JVM.
+        // Iterate over the members, because the set's order changes with every start of the JVM.
         for (String node : members) {
             if (returned.contains(node) && !away.contains(node)) {
                 rejoined.remove(node);
@@ -187,7 +187,7 @@ final class ClusterState {
         }
     }
 
-    /** Counts the new lines of the nodes' logs for which a fault waits. */
+    /** Counts the new lines of the nodes' logs that match a {@code log-line} trigger. */
     void logged(List<String> lines) {
         lineCounts.replaceAll(
                 (text, count) ->
@@ -226,8 +226,8 @@ final class ClusterState {
 
     /**
      * Returns whether a node answers, follows the leader of the current term, and knows everything
-     * that was committed when it returned. A node that reports no commit index is not asked for the
-     * last.
+     * that was committed when it returned. If the system reports no commit indexes, the last
+     * condition always holds.
      */
     private boolean hasCaughtUp(NodeStatus node) {
         boolean follows =

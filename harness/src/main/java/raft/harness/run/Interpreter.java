@@ -69,8 +69,8 @@ public final class Interpreter {
     private static final long POSTPONE_STEP_MILLIS = 20;
 
     /**
-     * How much longer than planned a fault lasts at most, if the event that ends it does not
-     * happen. The time in which other faults are injected or healed does not count.
+     * How long a fault waits after its planned end for the event that ends it. The wait restarts
+     * whenever another fault is injected or healed.
      */
     private static final long UNTIL_PATIENCE_MILLIS = 10_000;
 
@@ -148,7 +148,7 @@ public final class Interpreter {
 
     /**
      * Faults whose start time has passed, but which still wait for their trigger or for a leader.
-     * The value is the {@link ClusterState#mark} of that time.
+     * The value is the {@link ClusterState#mark} at the start time.
      */
     private final Map<PlannedFault, Long> armed = new LinkedHashMap<>();
 
@@ -171,7 +171,7 @@ public final class Interpreter {
     /** The {@link ClusterState#mark} for the end of each active fault, by id. */
     private final Map<Long, Long> untilMarks = new HashMap<>();
 
-    /** When a fault was last being injected or healed. */
+    /** The last time at which an injection or a heal was in progress. */
     private long changedMillis;
 
     private final ClusterState state;
@@ -536,9 +536,10 @@ public final class Interpreter {
     }
 
     /**
-     * Returns whether killed or restarted nodes should have returned by now, or the event that ends
-     * an earlier fault has not happened. On a slow machine, this takes many seconds. The next fault
-     * could stop another node in the meantime, and with it the majority.
+     * Returns whether an earlier fault should be over but is not: its nodes are still being killed
+     * or restarted, or it still waits for the event that ends it. On a slow machine, this can take
+     * many seconds. If the next fault stopped another node in that time, the cluster could lose its
+     * majority.
      */
     private boolean awaitsEarlierFault(PlannedFault next) {
         return Stream.concat(
@@ -549,8 +550,8 @@ public final class Interpreter {
     }
 
     /**
-     * Returns whether an active fault waits for the event that ends it. This does not include
-     * events that depend on a later fault.
+     * Returns whether an active fault waits for the event that ends it. An event of a fault that is
+     * still waiting to start does not count.
      */
     private boolean awaitsItsEnd(PlannedFault fault) {
         return !fault.until().equals(Trigger.TIME)
@@ -558,7 +559,7 @@ public final class Interpreter {
                         && waiting.stream().anyMatch(later -> later.id() == id));
     }
 
-    /** Without a leader, a fault for the leader would hit a follower. */
+    /** A fault that targets the leader also waits for one, or it would hit a follower. */
     private boolean isTriggered(PlannedFault fault, long mark) {
         return state.happened(fault.trigger(), mark)
                 && !(fault.target().needsLeader() && state.awaitsLeader());
@@ -692,8 +693,8 @@ public final class Interpreter {
     // ---- The history ----
 
     /**
-     * Waits for the next completion until {@code deadlineNanos}. Returns its event if it completed
-     * an operation, otherwise null.
+     * Waits for the next completion until {@code deadlineNanos}. Returns the history event if an
+     * operation ended, otherwise null.
      */
     private @Nullable HistoryEvent take(long deadlineNanos) throws InterruptedException {
         long absoluteNanos =

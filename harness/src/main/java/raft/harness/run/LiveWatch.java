@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  * Checks the history in a separate thread during the run, so that a violation is reported
  * immediately.
  *
- * <p>This check does not decide the verdict: the whole history is checked again after the run. If
- * the thread cannot keep up, it stops checking instead of slowing down the run.
+ * <p>The whole history is checked again after the run, and that check decides unless it runs out of
+ * budget. If the thread cannot keep up, it stops checking instead of slowing down the run.
  */
 final class LiveWatch implements AutoCloseable {
     private static final int QUEUE_LENGTH = 1 << 17;

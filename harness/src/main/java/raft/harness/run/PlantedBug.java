@@ -62,7 +62,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
             throw new IllegalArgumentException(
                     "the planted bug " + path + " cannot be read: no such file", e);
         } catch (MismatchedInputException e) {
-            // The file contains for example an array of bugs, or a number instead of a text.
+            // For example, the file contains an array of bugs, or a number instead of a text.
             throw new IllegalArgumentException(
                     NEEDS.formatted(path) + " as strings in one JSON object", e);
         } catch (JacksonException e) {
@@ -135,7 +135,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
      *
      * @param sourceRoot the node's sources, raft-node/src/main/java
      * @param workFolder folder for the build; its old content is deleted
-     * @return a jar that starts like the correct node's
+     * @return a jar that can replace the correct node's jar
      * @throws IOException if sources cannot be read, the text does not occur exactly once, or the
      *     edited sources do not compile
      */

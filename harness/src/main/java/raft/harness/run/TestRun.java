@@ -182,7 +182,7 @@ public final class TestRun {
      * Runs a test.
      *
      * @param workload what clients do
-     * @param choice the requested faults, which the gates insist on
+     * @param choice the requested faults, which the gates require to be proven
      * @param plan the fault plan, or null to generate it from the seed after the cluster has
      *     reported which faults it supports
      * @param root the folder of all runs, usually histories/
@@ -260,7 +260,10 @@ public final class TestRun {
         }
     }
 
-    /** Simulated nodes write their changes themselves. Other clusters are asked during the run. */
+    /**
+     * Reads the elections of a simulated run from {@link TransitionFile}. For other clusters, they
+     * are recorded during the run.
+     */
     private void addLeadersOfSimulation() {
         if (!parameters.cluster().equals("sim")) {
             return;
@@ -278,7 +281,7 @@ public final class TestRun {
     }
 
     /**
-     * Generates the plan without faults that this cluster does not support, and reports them. If
+     * Generates the plan. Faults that this cluster does not support are reported and left out. If
      * the user insisted on such a fault, it stays in the plan, so that the run shows it as skipped.
      */
     private void drawPlan(Cluster cluster) throws IOException {
@@ -304,7 +307,7 @@ public final class TestRun {
 
     /**
      * Tests the client of another system, so that the system is not blamed for a wrong client. Our
-     * own client has its own tests, and a program under test has no client beside it.
+     * own client has its own tests, and programs under test use the lab's client.
      */
     private boolean clientIsRight(Cluster cluster) throws InterruptedException {
         if (parameters.system().equals(OUR_PROTOCOL) || parameters.cluster().equals(PROGRAMS)) {
@@ -400,7 +403,7 @@ public final class TestRun {
                     .forEach(line -> judgments.add(Judgment.violation(Judgment.CRASH, line)));
         }
         if (stopRequested.getAsBoolean()) {
-            fail("the run was interrupted; what was recorded until then was judged");
+            fail("the run was interrupted; only the part recorded so far was judged");
         }
     }
 
@@ -494,8 +497,8 @@ public final class TestRun {
                 judgments.addAll(Acknowledged.lost(history, startMillis));
             }
             Verdict verdict = Checker.check(history, Models.named(workload.model()), budget);
-            // A violation found during the run stays one, even if the budget ends before the check
-            // of the whole history comes to it.
+            // Keep a violation that was found during the run, even if this check runs out of budget
+            // before it reaches the violation.
             return verdict instanceof Verdict.Unknown && foundDuringRun != null
                     ? foundDuringRun
                     : verdict;
@@ -535,8 +538,8 @@ public final class TestRun {
     }
 
     /**
-     * Returns why the verdict is not better, the deciding reason first. The results have their own
-     * fields for the checker's explanation and for the gates.
+     * Returns the reasons for the verdict, the worst one first. The results have their own fields
+     * for the checker's explanation and for the gates.
      */
     private List<String> reasons() {
         return Judgment.worstFirst(judgments).stream()

@@ -32,7 +32,7 @@ final class TransitionWatch implements AutoCloseable {
     private final Map<String, Transition> last = new HashMap<>();
     private long newestCommitIndex;
 
-    /** Time of the last request whose answer was taken. All newer changes happened after it. */
+    /** When the last processed request was sent. Changes that arrive later happened after this. */
     private long takenNanos;
 
     private long askedNanos;
@@ -49,7 +49,7 @@ final class TransitionWatch implements AutoCloseable {
     }
 
     /**
-     * Takes what has arrived, and asks for more. Never waits.
+     * Processes the changes that have arrived, and requests the next ones. Never blocks.
      *
      * @param nowNanos since the workload began
      */
@@ -61,7 +61,7 @@ final class TransitionWatch implements AutoCloseable {
         }
     }
 
-    /** Asks once more, also for the logs, and returns all broken rules. */
+    /** Fetches the last changes and the nodes' logs, and returns all broken rules. */
     List<Judgment> finish(RunRecord record) throws IOException {
         take(asked.join(), record, record.totalNanos());
         take(nodes.transitions(last, TIMEOUT_MILLIS).join(), record, record.totalNanos());
@@ -85,7 +85,8 @@ final class TransitionWatch implements AutoCloseable {
                 newestCommitIndex = Math.max(newestCommitIndex, Long.parseLong(change.value()));
             }
             if (change.topic().equals("role") && change.value().equals("leader")) {
-                // A fault may have set the node's clock, so the time must fit between two requests.
+                // A fault may have changed the node's clock, so clamp the time to the interval in
+                // which the election must have happened.
                 long nanos = nowNanos - (nowMillis - change.millis()) * 1_000_000;
                 record.elected(
                         Math.max(takenNanos, Math.min(nanos, nowNanos)),

@@ -1,6 +1,6 @@
 /**
- * Runs a test from its parameters to its verdict: the interpreter loop, the evidence gates, and the
- * run's folder.
+ * Runs a test from its parameters to its verdict: the interpreter loop, the checks during the run,
+ * and the run's folder.
  *
  * <p>Start reading at {@code Interpreter}, then {@code TestRun}.
  */

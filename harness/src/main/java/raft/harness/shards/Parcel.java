@@ -20,7 +20,7 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /**
- * A folder as text at the end of a log.
+ * Packs a folder as text at the end of a job's log, and unpacks it again.
  *
  * <p>Every scheduler brings the log of a finished job back from its machine. So results need no
  * shared disk, no open port and no account. The text is a ZIP file in Base64 between two marks.
@@ -29,7 +29,7 @@ public final class Parcel {
     private static final String BEGIN = "-----BEGIN RAFT RESULTS-----";
     private static final Pattern END = Pattern.compile("-----END RAFT RESULTS, STATUS (\\d+)-----");
 
-    /** Log drivers cut lines of more than 16 KiB, and short lines make the log larger. */
+    /** Log drivers split lines of more than 16 KiB, and short lines make the log larger. */
     private static final int LINE_LENGTH = 8_000;
 
     private Parcel() {}
@@ -75,7 +75,7 @@ public final class Parcel {
      * Unpacks the folder at the end of a log.
      *
      * @param into receives the folder
-     * @throws IllegalArgumentException with a sentence for the user if the log has none
+     * @throws IllegalArgumentException with a sentence for the user if the log has no results
      */
     static void read(Path log, Path into) throws IOException {
         if (exitStatus(log).isEmpty()) {

@@ -38,7 +38,7 @@ public record Shard(int number, int of) implements Comparable<Shard> {
         int of = Integer.parseInt(matcher.group(2));
         if (number > of) {
             throw new IllegalArgumentException(
-                    "'" + text + "' has more than " + of + " as its first number");
+                    "'" + text + "' is not a shard: its first number must be at most " + of);
         }
         return new Shard(number == 0 ? of : number, of);
     }
@@ -53,8 +53,8 @@ public record Shard(int number, int of) implements Comparable<Shard> {
     }
 
     /**
-     * Returns this shard's part of a list: every n-th element. So shards that stop early have still
-     * covered the beginning of the list together, as one machine does.
+     * Returns this shard's part of a list: every n-th element. If the shards stop early, together
+     * they have still covered the start of the list.
      */
     public <T> List<T> part(List<T> all) {
         List<T> mine = new ArrayList<>();

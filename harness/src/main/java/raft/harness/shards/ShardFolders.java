@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 
 /** The results of shards that a user wants to merge. */
 public final class ShardFolders implements AutoCloseable {
-    /** Downloaded results are a few folders below the one that the user names. */
+    /** How deep to search: downloaded results may be several folders below the given one. */
     private static final int DEPTH_MAX = 6;
 
     private final List<Path> parts;
 
-    /** Receives the folders that were in logs. */
+    /** Temporary folder for results that are unpacked from logs. */
     private final Path unpacked;
 
     /**
@@ -89,7 +89,7 @@ public final class ShardFolders implements AutoCloseable {
     /**
      * Checks that two folders are parts of the same search.
      *
-     * @param options of the first folder, without the shard's number
+     * @param options options of the first folder, without the shard's number
      * @param others options of the other folder
      * @throws IllegalArgumentException with a sentence for the user if they are not
      */

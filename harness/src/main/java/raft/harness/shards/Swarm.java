@@ -46,8 +46,8 @@ import java.util.function.Consumer;
  * Runs shards on the machines of a Docker Swarm.
  *
  * <p>Each shard is a Swarm service that runs once (a job). Its results come back in its log, as a
- * {@link Parcel}. If the machine of a shard dies, or its container does, the shard runs again from
- * its beginning. Only one log of each shard counts.
+ * {@link Parcel}. If a shard's machine or container dies, the shard runs again from the start. Only
+ * one log of each shard counts.
  */
 public final class Swarm implements AutoCloseable {
     private static final String SOCKET = "/var/run/docker.sock";
@@ -120,7 +120,7 @@ public final class Swarm implements AutoCloseable {
         return new Swarm(engine);
     }
 
-    /** Returns the name of this run of shards. All its services begin with it. */
+    /** Returns the name of this run of shards. The names of its services begin with it. */
     public String run() {
         return owner.run();
     }
@@ -139,8 +139,8 @@ public final class Swarm implements AutoCloseable {
      *
      * @param withEngine whether the shards start containers of their own, in the engine of their
      *     machine
-     * @param arguments of {@code ./raft}, for each shard
-     * @param logs receives a log for each shard
+     * @param arguments the arguments of {@code ./raft} for each shard
+     * @param logs folder that receives the log of each shard
      * @param stopAfter an exit status after which no further results are needed, or -1
      * @param progress receives a line if something has changed
      * @throws IOException if a shard failed several times, or the engine does not answer
@@ -236,7 +236,7 @@ public final class Swarm implements AutoCloseable {
 
     private static boolean isLost(Task task, Set<String> down) {
         return switch (state(task)) {
-            // A container that is complete was asked for its log before.
+            // COMPLETE is lost too: results() has already failed to get its results.
             case COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> true;
             default -> down.contains(String.valueOf(task.getNodeId()));
         };
@@ -259,7 +259,10 @@ public final class Swarm implements AutoCloseable {
                 && node.getSpec().getAvailability() == SwarmNodeAvailability.ACTIVE;
     }
 
-    /** Returns the last line that a failed container has printed, or else the engine's error. */
+    /**
+     * Returns the last line that a failed container has printed, or the engine's error if there is
+     * none.
+     */
     private String reason(Task task, Path log) throws IOException, InterruptedException {
         if (state(task) == TaskState.FAILED || state(task) == TaskState.COMPLETE) {
             fetch(task, log);
@@ -278,7 +281,7 @@ public final class Swarm implements AutoCloseable {
             ResultCallback.Adapter<Frame> copy =
                     docker.logTaskCmd(task.getId())
                             .withStdout(true)
-                            // Messages would end up between the lines of the results.
+                            // Skip stderr after a success: it would mix with the results.
                             .withStderr(state(task) == TaskState.FAILED)
                             .exec(
                                     new ResultCallback.Adapter<>() {
@@ -291,7 +294,7 @@ public final class Swarm implements AutoCloseable {
                 copy.close();
             }
         } catch (RuntimeException e) {
-            // The machine has died after its container had finished. The shard runs again.
+            // The machine probably died after its container had finished. The shard runs again.
             Files.writeString(log, Engine.rootMessage(e) + "\n");
         }
     }

@@ -58,8 +58,8 @@ public final class Campaign {
 
     /**
      * @param unknownSeeds seeds whose check ended without a verdict
-     * @param heapBytes heap in use, without young objects that no garbage collection has checked
-     *     yet; 0 if the JVM does not tell
+     * @param heapBytes heap in use, without objects created since the last garbage collection; 0 if
+     *     the JVM does not report it
      * @param coverage what all runs together reached; null if no run has ended
      */
     public record Totals(
@@ -133,10 +133,10 @@ public final class Campaign {
     /**
      * Runs {@code count} seeds, or as many as fit into the budget.
      *
-     * @param shard which of these seeds to run: every n-th one. So the shards together run the
-     *     first seeds, as one machine does, even if the budget ends before the last seed.
+     * @param shard selects every n-th seed. If the budget ends early, the shards together have
+     *     still run the lowest seeds, as one machine would have.
      * @param budget real time after which no further seed starts; zero for no limit
-     * @param stopped whether to start no further seed
+     * @param stopped returns true if no further seed may start
      * @param scenarios maps a seed to its scenario
      * @param progress receives a short line every five seconds
      */
@@ -260,8 +260,8 @@ public final class Campaign {
     }
 
     /**
-     * Returns the heap in use. It shows memory leaks, so young objects that were never checked by a
-     * garbage collection do not count.
+     * Returns the heap in use, to reveal memory leaks. Objects created since the last garbage
+     * collection do not count, because most of them are garbage.
      */
     private static long heapBytes() {
         long bytes = 0;

@@ -47,9 +47,9 @@ public final class CampaignFolder {
      * shard's number.
      *
      * @param count number of seeds, for all shards together
-     * @param workSeconds how long clients send requests, simulated time
+     * @param workSeconds how long clients send requests, in simulated time
      * @param plant the planted bug, or null
-     * @param workload null if each seed chooses
+     * @param workload the workload, or null if each seed picks its own
      * @param program the user's program, or null for our own node
      */
     public record Parameters(
@@ -102,7 +102,7 @@ public final class CampaignFolder {
     /**
      * The newest failure of the newest search that found any.
      *
-     * @param folder of the search
+     * @param folder the folder of that search
      */
     public record Newest(Path folder, Failure failure) {}
 
@@ -127,7 +127,7 @@ public final class CampaignFolder {
 
     /**
      * Combines the results of all shards in a new folder, as if one machine had run everything. If
-     * a shard ran twice, its larger result counts.
+     * a shard ran twice, the result with more seeds counts.
      *
      * @param root the folder of all runs
      * @throws IllegalArgumentException with a sentence for the user if these are not the shards of

@@ -11,13 +11,13 @@ import java.util.Map;
 /**
  * Counts which situations the runs have reached. Not thread-safe.
  *
- * <p>Each delivered message belongs to a cell. The cell is the combination of the receiver's role,
- * the kind of message, the message's term compared with the receiver's, the logs of both nodes
- * compared, and the state of the receiver's disk. In addition, each {@link Sometimes} is counted.
+ * <p>Each delivered message belongs to a cell. A cell combines the receiver's role, the kind of
+ * message, and a value each of {@link Term}, {@link Logs} and {@link DiskState}. In addition, each
+ * {@link Sometimes} is counted.
  *
- * <p>Some cells can never be reached. For example, a leader receives no vote request of its own
- * term from a candidate that it did not defeat. So use the numbers only to compare sets of faults,
- * and the list of missing situations to find gaps.
+ * <p>Some cells can never be reached. For example, a leader never receives AppendEntries of its own
+ * term. So use the numbers only to compare sets of faults, and the list of missing situations to
+ * find gaps.
  */
 public final class Coverage {
     /** How the message's term compares with the receiver's. */
@@ -62,7 +62,7 @@ public final class Coverage {
         this.cells = new long[roles.size() * messages.size() * INNER];
     }
 
-    /** Returns the coverage with this {@link #document}. */
+    /** Reads a coverage from JSON in the format of {@link #document}. */
     static Coverage of(JsonNode document) {
         Coverage coverage =
                 new Coverage(names(document.path("roles")), names(document.path("messages")));

@@ -7,7 +7,7 @@ import raft.harness.run.Interpreter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Passes the log lines of simulated nodes on to faults that wait for one. Keeps no other data. */
+/** Collects the log lines of simulated nodes, for faults that a log line triggers. */
 final class MemoryLog implements SimulatedCluster.NodeLog, Interpreter.Observer {
     private final List<String> lines = new ArrayList<>();
 

@@ -37,7 +37,7 @@ public final class MessageLog implements Closeable {
             out.write(line.toString());
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(
-                    "the messages cannot be recorded; free some space, or choose another folder",
+                    "cannot record the messages; free some disk space, or choose another folder",
                     e);
         }
     }

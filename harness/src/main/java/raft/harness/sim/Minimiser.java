@@ -29,9 +29,9 @@ public final class Minimiser {
     private final Consumer<Scenario> progress;
 
     /**
-     * @param failure the failure to keep: the minimised run must break the same rule. If the rule
-     *     broke during the run, it must not move to the liveness phase after the run, because time
-     *     travel cannot go there.
+     * @param failure the failure to keep: the minimised run must break the same rule. A failure
+     *     during the run must not move into the liveness phase after it, because time travel cannot
+     *     go there.
      * @param seconds maximum real time to spend
      * @param progress receives each smaller scenario that still fails
      */
@@ -220,7 +220,7 @@ public final class Minimiser {
     private Scenario shorterRun(Scenario now) {
         Scenario small = now;
         long fine = 0;
-        // A shorter run does not always fail less, so this binary search may miss the shortest one.
+        // A run may fail although a longer one passes, so this search may miss the shortest run.
         // But its result always fails.
         while (small.runNanos() - fine > SHORTEST_NANOS && inTime()) {
             Scenario shorter = small.lasting((fine + small.runNanos()) / 2);

@@ -94,9 +94,9 @@ public final class NodeCode {
     }
 
     /**
-     * Returns the code of a different node, not one of this project.
+     * Returns the code of a node from outside this project, such as the user's program.
      *
-     * @param starter starts a cluster of it
+     * @param starter starts a cluster of such nodes
      */
     public static NodeCode of(Function<SimOptions, SimulatedCluster> starter) {
         return new NodeCode(starter, null, false);

@@ -27,8 +27,8 @@ import java.util.TreeMap;
  * Writes what simulated nodes do to the run's folder: {@code nodes/ID/node.log}, {@code raft.jsonl}
  * and {@code messages.jsonl}.
  *
- * <p>The formats are those of other clusters. Simulated time starts at 1970, so that equal runs
- * write equal files.
+ * <p>The formats are the same as for real clusters. Simulated time starts in 1970, so that equal
+ * runs write equal files.
  */
 public final class NodeLogFiles implements SimulatedCluster.NodeLog {
     private static final DateTimeFormatter TIME =
@@ -120,7 +120,7 @@ public final class NodeLogFiles implements SimulatedCluster.NodeLog {
             try {
                 file.close();
             } catch (IOException e) {
-                writable = false; // Even now, the file is closed.
+                writable = false; // The file is closed despite the error.
             }
         }
     }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * A whole simulated run as data. The same scenario always gives the same events.
  *
- * @param options of the cluster
+ * @param options the cluster's options
  * @param plan the faults
  * @param runNanos how long the workload runs
  * @param rate operations per second that the workload starts
@@ -53,8 +53,8 @@ public record Scenario(
 
     /**
      * The workloads from which a seed picks one; repeated entries are more likely. Registers are
-     * the most frequent, because their checker can handle the longest histories. Each other
-     * workload finds bugs that only it can see.
+     * the most frequent, because their checker can handle the longest histories. Each of the other
+     * workloads finds bugs that no other one finds.
      */
     private static final List<String> DRAWN =
             List.of(
@@ -168,7 +168,7 @@ public record Scenario(
 
     /**
      * Returns whether the only faults are power losses of single nodes. This applies to a small
-     * share of the seeds. Leaders then stay in office, and find followers that lack many entries.
+     * share of the seeds. Leaders then last long, and their followers can fall far behind.
      */
     private static boolean losesPowerOnly(long seed) {
         return sort(seed) >= 2 && Keyed.below(Keyed.key(seed, Purpose.PLAN, 0, 0, 4), 8) == 0;
@@ -231,8 +231,8 @@ public record Scenario(
 
     /**
      * Picks the kinds of faults. At least one of the usual families is included, because they find
-     * the most bugs. Each other family is included in a third of the seeds. Every family gets the
-     * same share of faults, however many kinds it has.
+     * the most bugs. Each of the other families is included in a third of the seeds. Every family
+     * gets the same share of faults, however many kinds it has.
      */
     private static List<FaultKind> kinds(long draw) {
         int usual = 1 + Keyed.below(draw, 7);

@@ -24,7 +24,7 @@ import java.util.List;
 
 /** Reads and writes a scenario as a JSON file that users can read, edit and share. */
 public final class ScenarioFile {
-    /** Name in the folder of a run that it repeats. */
+    /** Name of the scenario file in a run's folder. */
     public static final String NAME = "scenario.json";
 
     private static final int SCHEMA = 2;
@@ -113,7 +113,7 @@ public final class ScenarioFile {
         }
     }
 
-    /** Adds options that older files lack, switched off. */
+    /** Adds the options that older files lack, with values that switch them off. */
     public static JsonNode completed(JsonNode document) {
         if (document.path("options").path("upkeep") instanceof ObjectNode upkeep) {
             upkeep.putIfAbsent("bulkNanos", LongNode.valueOf(0));

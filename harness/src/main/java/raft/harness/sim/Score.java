@@ -27,10 +27,10 @@ import java.util.function.Consumer;
 public final class Score {
     private static final long RUN_MILLIS = 60_000;
 
-    /** After so many seeds each time, the service is compared with that of the correct node. */
+    /** Number of seeds between two comparisons with the correct node, see {@link Service}. */
     private static final int COMPARED_EVERY_SEEDS = 100;
 
-    /** After so many seeds, every class that the simulator uses has been loaded. */
+    /** After this many seeds, every class that the simulator uses has been loaded. */
     private static final int LOADED_AFTER_SEEDS = 20;
 
     /**
@@ -62,7 +62,7 @@ public final class Score {
             return seedCount > 0;
         }
 
-        /** Returns whether a bug was detected, or a benign edit was not reported. */
+        /** Returns false if a bug was missed or a benign edit was reported. */
         public boolean right() {
             return !tried() || benign == (seed == 0);
         }
@@ -73,7 +73,7 @@ public final class Score {
     /**
      * Measures the score.
      *
-     * @param ids of the edits
+     * @param ids the ids of the edits
      * @param seedsMax maximum number of seeds for each bug; benign edits get a quarter of it, but
      *     at least 20
      * @param secondsMax maximum processor time for each edit
@@ -141,7 +141,7 @@ public final class Score {
     }
 
     /**
-     * @param rightWaits how long others wait for the correct node, by seed
+     * @param rightWaits how long clients and operators wait for the correct node, by seed
      */
     private static Line score(
             PlantedBug bug,
@@ -155,7 +155,7 @@ public final class Score {
         try {
             code = NodeCode.planted(bug, sourceRoot);
         } catch (IOException e) {
-            // The compiler's complaints have many lines.
+            // Keep only the first line of the compiler's output.
             String why = String.valueOf(e.getMessage());
             return notTried(bug, "refused: " + why.lines().findFirst().orElse(why));
         }
@@ -173,7 +173,7 @@ public final class Score {
             if (count == LOADED_AFTER_SEEDS && !code.isSimulated()) {
                 return notTried(bug, "not simulated: " + bug.file() + " runs only on containers");
             }
-            // A run that fails without the bug too says nothing about it.
+            // A failure counts only if the correct node passes the same run.
             if (result.failed() && !SimRun.run(scenario, NodeCode.right(), null).failed()) {
                 double seconds = (cpuNanos() - start) / 1e9;
                 Scenario small =
@@ -187,7 +187,7 @@ public final class Score {
             service.add(
                     Service.waits(count, result.faults()),
                     rightWaits.computeIfAbsent((long) count, Score::rightWaits));
-            // All bugs share these runs, so they do not count.
+            // All edits share the runs of the correct node, so their time does not count.
             start += cpuNanos() - before;
             Service.Worse worse = count % COMPARED_EVERY_SEEDS == 0 ? service.worse() : null;
             if (worse != null) {

@@ -18,7 +18,7 @@ import java.util.List;
  * Checks that a scenario always gives the same events.
  *
  * <p>It runs the scenario twice in this JVM and once in another one. The other JVM uses different
- * hash codes and no compiler, to reveal hidden dependencies on them.
+ * hash codes and no JIT compiler, to reveal hidden dependencies on them.
  */
 public final class SelfCheck {
     private SelfCheck() {}
@@ -43,7 +43,7 @@ public final class SelfCheck {
                         + (i + 1)
                         + " differs: "
                         + first.get(i).what
-                        + " against "
+                        + " versus "
                         + second.get(i).what;
             }
         }

@@ -12,21 +12,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Compares how long clients and operators wait during faults with how long they wait for the
- * correct node, under the same fault plans. This finds bugs that break no rule but make the service
- * poor, for example repeated split votes or a transfer of leadership that never succeeds.
+ * Compares an edited node with the correct one: how long do clients and operators wait under the
+ * same faults? This finds bugs that break no rule but make the service poor, for example repeated
+ * split votes or a transfer of leadership that never succeeds.
  *
  * <p>One run says little, because a small difference changes everything that follows. So this
- * compares all faults of one kind, from many runs, with the rank test of Mann and Whitney.
+ * compares all faults of one kind, from many runs, with the Mann-Whitney U test.
  */
 final class Service {
-    /** With fewer faults of one kind, chance decides. */
+    /** Minimum number of faults of one kind for a meaningful comparison. */
     private static final int FAULTS_MIN = 15;
 
-    /** Standard deviations. By chance, this happens once in 3 million comparisons. */
+    /** Required z-score. Chance alone exceeds it once in 3 million comparisons. */
     private static final double CERTAIN = 5;
 
-    /** The share of comparisons in which a clearly worse service has the longer wait. */
+    /** Required effect size: the share of pairs in which the edited node has the longer wait. */
     private static final double CLEAR = 0.65;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -35,7 +35,7 @@ final class Service {
     private final Map<String, List<Wait>> rightWaits = new TreeMap<>();
 
     /**
-     * How long a fault kept others waiting.
+     * How long a fault kept clients or an operator waiting.
      *
      * @param fault its kind, and perhaps its parameters
      * @param nanos for a request of an operator, the time until it had the wanted effect; for other
@@ -107,7 +107,7 @@ final class Service {
         return worst;
     }
 
-    /** Returns in how many pairs the first wait is the longer one. An equal pair counts half. */
+    /** Returns the share of pairs in which the first wait is longer. A tie counts half. */
     private static double longerShare(long[] these, long[] others) {
         double count = 0;
         for (long one : these) {

@@ -30,8 +30,8 @@ public record SimOptions(
         Upkeep upkeep) {
 
     /**
-     * Links between nodes. A message's delay is picked evenly from [min, max). A share of messages
-     * gets a delay from [min, slowMax) instead, which also reorders them.
+     * Links between nodes. A message's delay is picked uniformly from [min, max). A share of
+     * messages gets a delay from [min, slowMax) instead, which also reorders them.
      *
      * @param slowPermille share of messages with a large delay
      * @param lossPermille share of messages that never arrive
@@ -83,9 +83,8 @@ public record SimOptions(
      *     transfers, elections, snapshots); 0 for none
      * @param bulkNanos mean time between two entries that are larger than a segment of the log; 0
      *     for none
-     * @param loneNanos mean time between two requests of a client that is alone on its keys; 0 for
-     *     none
-     * @param sessionCountMax number of clients' sessions that the store keeps
+     * @param loneNanos mean time between two requests of {@code LoneClient}; 0 for none
+     * @param sessionCountMax number of client sessions that the store keeps
      * @param snapshotLogBytes as in the node's configuration
      * @param chunkBytes as in the node's configuration
      * @param leaseDriftPercent as in the node's configuration; if leases are on, some reads use
@@ -105,7 +104,7 @@ public record SimOptions(
                 new Upkeep(0, 0, 0, 0, KeyValueStore.SESSION_COUNT_MAX, 64L << 20, 1 << 20, -1);
 
         /**
-         * Returns the same without operators, large entries and the lone client. Snapshots and
+         * Returns these options without operators, large entries and the lone client. Snapshots and
          * leases stay as they are.
          */
         Upkeep unattended() {
@@ -278,8 +277,8 @@ public record SimOptions(
     }
 
     /**
-     * Maps an even random number below {@code bound} to a rather small one: a fifth of the results
-     * are in the lowest hundredth.
+     * Skews a uniform random number below {@code bound} towards small values: a fifth of the
+     * results are in the lowest hundredth.
      */
     private static long rather(long even, long bound) {
         return even * even / bound * even / bound;
@@ -333,8 +332,8 @@ public record SimOptions(
     }
 
     /**
-     * Returns the same network and disks, but nodes with a shorter election timeout. Many messages
-     * then arrive in a later term than the one in which they were sent.
+     * Returns these options with a shorter election timeout. Many messages then arrive in a later
+     * term than the one in which they were sent.
      */
     private SimOptions hasty() {
         long timeout = 200 * MILLI;
@@ -430,7 +429,7 @@ public record SimOptions(
                 otherUpkeep);
     }
 
-    /** Random numbers in a fixed order. A new one at the end does not change the earlier ones. */
+    /** Random numbers in a fixed order. Adding one at the end does not change the others. */
     private static final class Draw {
         private final long seed;
         private long count;

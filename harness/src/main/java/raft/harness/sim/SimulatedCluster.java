@@ -58,7 +58,7 @@ public interface SimulatedCluster extends Cluster, SelfChecking {
 
     /**
      * Reports everything from now on to {@code log}, starting with the nodes' lines about their
-     * start. The cluster closes it at its own end.
+     * start. Closing the cluster also closes {@code log}.
      */
     void nodeLog(NodeLog log);
 
@@ -69,8 +69,8 @@ public interface SimulatedCluster extends Cluster, SelfChecking {
      * Heals all faults after the workload and checks liveness.
      *
      * <p>The cluster must elect a leader, reach the same state on all nodes, serve clients, and
-     * keep its term. Then a random quorum alone must do the same. Each failure is added to {@link
-     * #brokenRules} and begins with "liveness".
+     * keep its term. Then a random minority is killed, and the remaining nodes must agree and serve
+     * clients again. Each failure is added to {@link #brokenRules}.
      */
     void demandLiveness() throws InterruptedException;
 }

@@ -37,9 +37,7 @@ public final class SimulatedFaults {
         };
     }
 
-    /**
-     * Returns the unsupported kinds of faults, as {@link raft.harness.cluster.Cluster#impossible}.
-     */
+    /** Returns the unsupported kinds of faults, each with the reason. */
     public static Map<FaultKind, String> impossible() {
         return FaultKind.impossible(SimulatedFaults::reason);
     }

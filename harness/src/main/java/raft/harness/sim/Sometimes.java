@@ -3,8 +3,8 @@ package raft.harness.sim;
 /**
  * Rare situations in which certain bugs would show.
  *
- * <p>A single run does not have to reach them all, but all the runs of a night together must.
- * Otherwise, those runs prove little.
+ * <p>A single run does not have to reach them all, but all nightly runs together must. Otherwise,
+ * those runs prove little.
  */
 public enum Sometimes {
     ELECTION_WITHOUT_WINNER("a candidate's election ended without a winner"),

@@ -72,7 +72,7 @@ public interface Steppable extends SimulatedCluster {
             List<String> learners,
             long configurationIndex) {}
 
-    /** Returns all nodes, sorted: the first members, and those that were added later. */
+    /** Returns all nodes, sorted: the initial members, and those that were added later. */
     default List<String> everyNode() {
         return nodes();
     }

@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Nodes whose containers are created by a tool of the user, such as Docker Compose.
+ * Nodes whose containers are created by an external tool, such as Docker Compose.
  *
- * <p>The harness first creates one container per node that owns the node's network. All faults of
- * the network happen there. The tool then starts the nodes' own containers, which join these
+ * <p>The harness first creates one container per node that owns the node's network. All network
+ * faults are injected there. The tool then starts the nodes' own containers, which join these
  * networks.
  */
 public interface Deployment {
     /**
-     * What a node expects of its network.
+     * The network settings that a node needs.
      *
      * @param port the port that clients use
      * @param hostname the node's host name
@@ -44,7 +44,7 @@ public interface Deployment {
      *
      * @param engine address of the engine
      * @param prefix first part of all names; the run's network is called {@code PREFIXnet}
-     * @param labels labels of everything that the run creates, so that it can be removed
+     * @param labels labels to put on everything that the run creates, so that cleanup finds it
      * @param environment extra environment variables for every node
      */
     record Site(

@@ -35,6 +35,8 @@ public sealed interface ImageSource {
         }
     }
 
-    /** Images and containers that a tool of the user makes. {@code start} is never called. */
+    /**
+     * An external tool creates the containers, so {@link SystemUnderTest#start} is never called.
+     */
     record Deployed(Deployment deployment) implements ImageSource {}
 }

@@ -10,8 +10,7 @@ import java.util.TreeMap;
  * @param node the node's name, for example "n1"
  * @param clusterId unique to the run
  * @param addresses address of every member in the run's network, and of this node
- * @param spare whether this node is not an initial member but can be added later; this happens only
- *     in systems whose members can change
+ * @param spare whether this node is not an initial member but can be added later
  */
 public record Placement(
         String node, String clusterId, SortedMap<String, String> addresses, boolean spare) {

@@ -22,7 +22,8 @@ public interface SystemClients extends AutoCloseable {
     void invoke(Invocation invocation);
 
     /**
-     * Waits until operations work at every node. By default, a node's status is enough.
+     * Waits until operations work at every node. The default returns at once, because the nodes
+     * have already answered a status request.
      *
      * @throws IOException if the clients themselves fail, or a node's operations fail for too long;
      *     the message is one sentence

@@ -26,11 +26,11 @@ import java.util.function.LongSupplier;
  * dropped in the node's network namespace, without the system's help. The system's log is its
  * standard output and standard error.
  *
- * <p>The process runs without root rights and capabilities. Its file system is read-only except
+ * <p>The process runs without root and without capabilities. Its file system is read-only except
  * {@value Placement#DATA_FOLDER} and /tmp.
  */
 public interface SystemUnderTest {
-    /** Name in records. */
+    /** Name of the system in reports and in the files of a run. */
     String name();
 
     /**
@@ -103,8 +103,8 @@ public interface SystemUnderTest {
             HttpClient http, String node, InetSocketAddress address, long timeoutMillis);
 
     /**
-     * Why {@link #status} can never say which node leads, as a short sentence; "" if it can.
-     * Without a known leader, faults that aim at it are left out.
+     * Why {@link #status} can never say which node leads, as a short sentence; "" if it can. If it
+     * cannot, faults that target the leader are left out.
      */
     default String whyNoLeader() {
         return "";

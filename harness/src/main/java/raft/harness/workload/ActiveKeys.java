@@ -46,7 +46,7 @@ final class ActiveKeys {
         return Value.of(chosen.number);
     }
 
-    /** Replaces a key before it has had all its operations. */
+    /** Replaces a key early. */
     void retire(Value key) {
         active.replaceAll(known -> Value.of(known.number).equals(key) ? fresh() : known);
     }

@@ -88,8 +88,7 @@ final class GeneratedWorkload implements Workload {
 
     @Override
     public Operation finalAgain(Operation tried) {
-        // A client may hold the lock forever without knowing it. Another lock is an equally good
-        // test.
+        // A client may hold the lock forever without knowing it. So try a new lock.
         return tried.f().equals("acquire")
                 ? new Operation("acquire", Value.of(tried.key() + "-again"), Value.NIL)
                 : tried;

@@ -19,8 +19,8 @@ public final class Generators {
     private static final Step WAIT_FOR_A_PROCESS = new Step.Wait(Long.MAX_VALUE);
 
     /**
-     * Limits how much lost time is made up for after all processes were busy. Without a limit, a
-     * burst of operations would follow each fault.
+     * After all processes were busy, the schedule catches up by at most this time. Without a limit,
+     * a burst of operations would follow each fault.
      */
     private static final long CATCH_UP_NANOS = 20_000_000;
 
@@ -48,7 +48,7 @@ public final class Generators {
         };
     }
 
-    /** Delays each start by a random time between 0 and 2 × {@code meanNanos}. */
+    /** Spaces the starts by a random time between 0 and 2 × {@code meanNanos}. */
     public static Generator stagger(long meanNanos, SplittableRandom random, Generator generator) {
         return new Generator() {
             private long nextStartNanos;

@@ -32,8 +32,8 @@ public final class RegisterWorkload implements Workload {
      * @param operationsPerKey number of operations after which a key is replaced
      * @param readPercent share of reads in the processes that also write
      * @param casPercent share of compare-and-sets in these processes; the rest are writes
-     * @param hotPercent share of the operations that always use one of the active keys; it also
-     *     gets its part of the others
+     * @param hotPercent share of the operations that always use the first active key; the others
+     *     are spread evenly over all active keys
      */
     public record Options(
             double ratePerSecond,
@@ -49,7 +49,7 @@ public final class RegisterWorkload implements Workload {
             }
             if (readPercent < 0 || casPercent < 0 || readPercent + casPercent > 100) {
                 throw new IllegalArgumentException(
-                        "shares must be between 0 and 100 percent together");
+                        "shares must not be negative or add up to more than 100 percent");
             }
         }
 

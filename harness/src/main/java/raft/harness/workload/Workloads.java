@@ -21,7 +21,7 @@ import java.util.function.Function;
  */
 public final class Workloads {
     /**
-     * For the first test of a user's own program. No other kind of cluster supports this operation.
+     * The workload for the first test of a user's own program. It works only with {@code --bin}.
      */
     public static final String ECHO = "echo";
 
@@ -35,7 +35,7 @@ public final class Workloads {
                 Workloads::register);
         add(
                 "cas-register",
-                "only reads and compare-and-sets, of few registers",
+                "only reads and compare-and-sets, on a few registers",
                 new WorkloadOptions(2, 200, 20, 0, 0, false),
                 Workloads::casRegister);
         add(
@@ -45,12 +45,12 @@ public final class Workloads {
                 Workloads::listAppend);
         add(
                 "counter",
-                "increments that answer with the total, and reads",
+                "increments that return the new total, and reads",
                 new WorkloadOptions(3, 100, 20, 0, 0, false),
                 Workloads::counter);
         add(
                 "set",
-                "unique elements; at the end every node is asked for all",
+                "adds unique elements; every node is read at the end",
                 new WorkloadOptions(2, 200, 10, 0, 0, false),
                 Workloads::set);
         add(
@@ -60,7 +60,7 @@ public final class Workloads {
                 Workloads::queue);
         add(
                 "lock",
-                "with fencing tokens: one holder at a time",
+                "locks with fencing tokens: one holder at a time",
                 new WorkloadOptions(3, 60, 0, 0, 0, false),
                 Workloads::lock);
         add(
@@ -70,7 +70,7 @@ public final class Workloads {
                 Workloads::versionedRegister);
         add(
                 "retries",
-                "repeats unanswered appends; none may happen twice",
+                "retries unanswered appends; none may apply twice",
                 new WorkloadOptions(3, 100, 20, 0, 0, true),
                 Workloads::retries);
         add(
@@ -217,7 +217,7 @@ public final class Workloads {
                 _ -> List.of());
     }
 
-    /** Adds more elements than it removes, so that some are left that could get lost. */
+    /** Enqueues more often than it dequeues, so that the queues hold elements to lose. */
     private static Workload queue(Draft draft) {
         // If an element comes out twice, stop there: that proves the error, and such a queue may
         // never become empty.

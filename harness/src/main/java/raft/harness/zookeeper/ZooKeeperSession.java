@@ -40,7 +40,7 @@ final class ZooKeeperSession implements BlockingClients.Session {
     /** Version number that matches every version of a znode. */
     private static final int ANY_VERSION = -1;
 
-    /** The library rejects a list that cannot be asked whether it contains null. */
+    /** Not {@code List.of}: the library calls {@code contains(null)}, which would throw. */
     private static final List<ACL> FOR_EVERYONE =
             Collections.singletonList(new ACL(ZooDefs.Perms.ALL, new Id("world", "anyone")));
 
@@ -55,7 +55,7 @@ final class ZooKeeperSession implements BlockingClients.Session {
     static ZooKeeperSession open(InetSocketAddress address, long timeoutMillis, Reads reads)
             throws Exception {
         CountDownLatch connected = new CountDownLatch(1);
-        // Otherwise the library looks up the name of each address, which can take seconds.
+        // With SASL, the library looks up the host name of each address, which can take seconds.
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         ZooKeeper client =
@@ -130,7 +130,7 @@ final class ZooKeeperSession implements BlockingClients.Session {
         checkConnected();
         try {
             while (true) {
-                // Both errors prove that the request changed nothing, so another one may follow.
+                // NoNode and NodeExists both prove that nothing changed, so it is safe to retry.
                 try {
                     client.setData(path(key), bytes(value), ANY_VERSION);
                     return;
@@ -157,10 +157,11 @@ final class ZooKeeperSession implements BlockingClients.Session {
 
     /**
      * Reads the value and its version, then writes if the version is still the same. No client
-     * deletes a znode, so a version never returns.
+     * deletes a znode, so a version never repeats.
      *
-     * <p>A failed comparison counts as a read of another value, so this read is always
-     * linearizable. If another client writes in between, nothing is known about the value.
+     * <p>The checker treats a failed comparison as a read, so this read must be linearizable,
+     * whatever the option {@code reads} says. If another client writes in between, the value is
+     * unknown, so the operation ends as refused.
      */
     @Override
     public boolean cas(String key, @Nullable String expected, String next) throws Exception {
@@ -185,7 +186,7 @@ final class ZooKeeperSession implements BlockingClients.Session {
         }
     }
 
-    /** Without a connection, the library would keep the request and might send it later. */
+    /** Fails if there is no connection: the library would keep the request and send it later. */
     private void checkConnected() throws RequestException {
         if (!client.getState().isConnected()) {
             throw new RequestException(Ending.NOT_CONNECTED, "connection lost earlier");

@@ -1,5 +1,5 @@
 "use strict";
-/* The list of runs and the pages of nights: filter, charts over time, copy buttons, light and dark. */
+/* The list of runs and the pages of nights: filter, trends, copy buttons and theme. */
 (() => {
   const D = JSON.parse(document.getElementById("data").textContent), $ = id => document.getElementById(id);
   const css = name => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
@@ -12,7 +12,7 @@
     const text = D.runs.map(r => [r.name, r.verdict, r.cluster, r.workload, r.faults.join(","), r.plantedBug || "", r.image || "", r.seed, r.why, r.nodes + " nodes"].join(" ").toLowerCase());
     for (const v of [...new Set(D.runs.map(r => r.verdict))].sort()) $("verdict").append(el("option", { value: v }, word(v)));
     let limit = 100, sort = null, down = true;
-    // How each column sorts; runs come newest first, and stay so among equals.
+    // How each column sorts; equal runs stay in their order, newest first.
     const BY = { run: (r, i) => -i, verdict: r => r.verdict, on: r => r.cluster, nodes: r => r.nodes, faults: r => r.faults.join(",") + (r.plantedBug || ""), operations: r => r.operations, "longest gap": r => r.longestUnavailableMillis };
     const heads = [...document.querySelectorAll("#list th[data-sort]")];
     for (const head of heads) head.firstChild.onclick = () => {
@@ -58,7 +58,7 @@
         series: [{ label: "when" }, ...names.map((name, i) => ({ label: name, stroke: colors[i % 4], width: 1.6, dash: [[], [7, 4], [3, 3], [9, 3, 2, 3]][i % 4], spanGaps: true, points: { size: 6, fill: colors[i % 4] }, value: (u, v) => v == null ? "–" : v.toFixed(1) }))],
       }, [chart.times, ...names.map(n => chart.lines[n].map(v => v === "" ? null : v))], host));
     }
-    if (!plots.length) $("plots").append(el("p", { class: "muted" }, "Trends begin with the second one."));
+    if (!plots.length) $("plots").append(el("p", { class: "muted" }, "Trends need at least two results."));
   };
   const theme = (name, keep) => { document.documentElement.dataset.theme = name; $("theme").textContent = name === "dark" ? "Light" : "Dark"; if (keep) try { localStorage.setItem("raftlab-theme", name); } catch (e) { /* a file may have no storage */ } charts(); };
   $("theme").onclick = () => theme(document.documentElement.dataset.theme === "dark" ? "light" : "dark", true);

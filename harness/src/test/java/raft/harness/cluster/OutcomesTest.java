@@ -59,7 +59,7 @@ class OutcomesTest {
     }
 
     @Test
-    void errorBeginsWithAWordThatCanBeCounted() {
+    void errorBeginsWithTheNameOfItsEnding() {
         assertThat(Ending.REFUSED.error("not-leader")).isEqualTo("refused: not-leader");
     }
 }

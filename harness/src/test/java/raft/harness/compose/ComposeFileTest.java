@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 final class ComposeFileTest {
-    /** The same file in the form that version 1 of Compose prints. */
+    /** An example file, as version 1 of Compose prints it. */
     private static final String VERSION_1 =
             """
             services:
@@ -61,7 +61,7 @@ final class ComposeFileTest {
                   device: /srv/db
             """;
 
-    /** As version 2 prints it. */
+    /** The same file, as version 2 prints it. */
     private static final String VERSION_2 =
             """
             name: example
@@ -183,9 +183,9 @@ final class ComposeFileTest {
                 "privileged: true | db1 is privileged",
                 "deploy: {replicas: 3} | db1 has several replicas",
                 "networks: {a: {ipv4_address: 10.0.0.5}} | db1 has the fixed address 10.0.0.5",
-                "image: db | db1 publishes no port; say with --port",
+                "image: db | db1 publishes no port; name its client port with --port",
             })
-    void whatCannotBeKeptIsRefused(String line, String words) {
+    void unsupportedServiceSettingsAreRefused(String line, String words) {
         String yaml = "services:\n  db1:\n    " + line + "\n";
         assertThatThrownBy(() -> read(yaml))
                 .isInstanceOf(IOException.class)
@@ -199,7 +199,7 @@ final class ComposeFileTest {
     }
 
     @Test
-    void problemOfComposeIsOneLineWithoutItsProgress() {
+    void composeErrorIsOneLineWithoutProgressOutput() {
         String said =
                 " Container x Creating \n Container x Created \nError response from daemon: no\n";
         assertThat(Compose.problem(said, 1)).isEqualTo("Error response from daemon: no");

@@ -49,7 +49,7 @@ final class LeaderQuestionTest {
         assertThat(ask(question, "db1").term()).isEqualTo(1);
     }
 
-    /** Then faults wait for the leader. */
+    /** A term above 0 tells the lab that the system has leaders, so faults wait for one. */
     @Test
     void nodeWithoutAnswerStillHasATerm() throws Exception {
         var question = new LeaderQuestion("case {address} in *:2) ;; *) sleep 9; esac");

@@ -27,8 +27,8 @@ final class BootstrapTest {
                     "id", "echo 0",
                     "apt-get", "echo 'Debian|http://debian.example|bookworm|main|'",
                     "apt-config", "true",
-                    // Like the real tool, it has a child process. The rename makes the file appear
-                    // complete.
+                    // Like the real mmdebstrap, the fake has a child process. The rename makes the
+                    // file appear complete.
                     "mmdebstrap",
                             "sleep 600 & echo $$ $! > \"$PIDS.new\"; mv \"$PIDS.new\" \"$PIDS\";"
                                     + " touch \"$TMPDIR/half\"; wait");
@@ -36,7 +36,7 @@ final class BootstrapTest {
     @TempDir private Path folder;
 
     @Test
-    void nothingGoesOnWithoutWhoeverAskedForIt() throws Exception {
+    void scriptAndToolsEndWhenTheirCallerIsKilled() throws Exception {
         Path out = Files.createDirectory(folder.resolve("out"));
         Path pids = folder.resolve("pids");
         Process asker = asker(out, pids);
@@ -52,7 +52,7 @@ final class BootstrapTest {
             asker.destroyForcibly().waitFor();
         }
         await("the tools to end", () -> tools.stream().noneMatch(ProcessHandle::isAlive));
-        await("its folder to go", () -> isEmpty(out));
+        await("the temporary folder to be removed", () -> isEmpty(out));
     }
 
     private Process asker(Path out, Path pids) throws IOException {
@@ -86,9 +86,7 @@ final class BootstrapTest {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
         while (!condition.holds()) {
             assertThat(System.nanoTime() - deadline)
-                    .as(
-                            "waited for %s; it said: %s",
-                            what, Files.readString(folder.resolve("said")))
+                    .as("waited for %s; output: %s", what, Files.readString(folder.resolve("said")))
                     .isNegative();
             Thread.sleep(50);
         }

@@ -197,7 +197,8 @@ final class CutsContainersTest {
             assertThat(cut.outcome().status())
                     .as("%s: %s", what, cut.outcome())
                     .isEqualTo(Status.INDETERMINATE);
-            assertThat(cut.outcome().evidence()).contains("meant to be blocked once cut: n1->n2");
+            assertThat(cut.outcome().evidence())
+                    .contains("expected to be blocked when cut: n1->n2");
             assertDelivered(cluster.allLinks());
         } finally {
             shell.check("unset -f iptables", 10_000);
@@ -207,7 +208,6 @@ final class CutsContainersTest {
         }
     }
 
-    /** The command that removes the rules does nothing but reports success. */
     @Test
     @Timeout(60)
     void linkThatCannotFlapIsNotProven() throws Exception {
@@ -226,6 +226,7 @@ final class CutsContainersTest {
         assertThat(cluster.delivered(cluster.allLinks())).isEqualTo(cluster.allLinks());
     }
 
+    /** The command that removes the rules does nothing but reports success. */
     @Test
     void healThatDoesNothingIsNotReportedAsHealed() throws Exception {
         Injected cut = cluster.inject(new Cut(List.of(N1_TO_N2)));

@@ -101,7 +101,7 @@ final class EveryKindContainersTest {
             case FaultAction.ClockStrobe ignored -> assertThat(outcome.evidence()).hasSize(6);
             case FaultAction.ClockDrift ignored ->
                     assertThat(outcome.evidence()).anyMatch(w -> w.contains("monotonic clock at"));
-            default -> throw new AssertionError(kind + " is of another family: " + action);
+            default -> throw new AssertionError(kind + " belongs to another family: " + action);
         }
         FaultOutcome healed = cluster.heal(injected);
         assertThat(healed.status()).as("%s", healed).isEqualTo(Status.INSTALLED);

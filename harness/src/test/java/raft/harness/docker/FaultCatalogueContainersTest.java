@@ -154,7 +154,7 @@ final class FaultCatalogueContainersTest {
 
     // ---- Packets ----
 
-    /** With too few probes, one proof would still succeed about half of the time. */
+    /** Repeated, because a proof with too few probes would still pass half of the time. */
     @RepeatedTest(5)
     void smallestPacketLossIsProvenOnAllLinks() throws Exception {
         Injected loss =

@@ -29,8 +29,7 @@ class InstantServerTest {
     private final FrameBuffer in = new FrameBuffer();
 
     @Test
-    void pipelinedRequestsAreAnsweredInOrderThoughNobodyTakesTheRepliesMeanwhile()
-            throws Exception {
+    void pipelinedRequestsAreAnsweredInOrderEvenIfTheClientReadsLate() throws Exception {
         int count = 200;
         Bytes large = Bytes.wrap(new byte[100_000]);
         try (InstantServer server = InstantServer.start("n7");
@@ -50,7 +49,7 @@ class InstantServerTest {
     }
 
     @Test
-    void mistakeInAFrameIsRefusedAndTheConnectionGoesOn() throws Exception {
+    void invalidFrameIsRefusedAndTheConnectionStaysOpen() throws Exception {
         try (InstantServer server = InstantServer.start("n7");
                 SocketChannel channel = SocketChannel.open(server.address())) {
             greet(channel);

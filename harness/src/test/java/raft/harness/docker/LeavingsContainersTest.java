@@ -38,7 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** However a run ends, it must leave nothing in the engine, and all logs in its folder. */
+/** No matter how a run ends, nothing may stay in the engine, and its folder must have all logs. */
 @Tag("containers")
 final class LeavingsContainersTest {
     @TempDir private Path folder;
@@ -105,7 +105,7 @@ final class LeavingsContainersTest {
     }
 
     @Test
-    void whatAKilledHarnessLeftIsRemovedAndNothingElse() throws Exception {
+    void onlyLeftoversOfAKilledHarnessAreRemoved() throws Exception {
         Process harness = killedHarness();
         String dead;
         try (BufferedReader out = harness.inputReader()) {
@@ -113,7 +113,8 @@ final class LeavingsContainersTest {
             assertThat(dead)
                     .as("%s", Files.readString(folder.resolve("killed.err")))
                     .startsWith("t");
-            // Count before the kill. After it, any test that starts a cluster may remove them.
+            // Count before the kill. After it, any test that starts a cluster may remove the
+            // objects.
             assertThat(objectsOf(dead)).hasSize(2 * 4 + 1); // pods, volumes, network
         } finally {
             harness.destroyForcibly().waitFor();
@@ -158,7 +159,7 @@ final class LeavingsContainersTest {
     }
 
     @Test
-    void nodeThatEndsAtItsStartIsNamedWithItsLastWordsAndNothingStays() throws Exception {
+    void failedStartReportsTheNodesLastLogLineAndCleansUp() throws Exception {
         String run = StandInCluster.newRunId();
         Path jar = ContainerEngine.standInJar(folder);
         DockerOptions options =
@@ -177,11 +178,11 @@ final class LeavingsContainersTest {
                         EngineException.class,
                         () -> DockerCluster.start(options, folder, System.err::println));
         assertThat(failure)
-                .hasMessageMatching("the node n[12] ended while it started; its last log line: .*")
+                .hasMessageMatching("the node n[12] ended during startup; its last log line: .*")
                 .hasMessageContaining("the stand-in was told to fail")
                 .hasMessageContaining("node.log");
         assertThat(objectsOf(run)).isEmpty();
-        // The other node may be removed before it has said anything.
+        // The other node may be removed before it has logged anything.
         String first = failure.getMessage().contains("node n1 ended") ? "n1" : "n2";
         assertThat(folder.resolve("nodes").resolve(first).resolve("node.log"))
                 .hasContent("the stand-in was told to fail");
@@ -214,7 +215,7 @@ final class LeavingsContainersTest {
     }
 
     @Test
-    void imageThatIsNowhereIsNamedInOneSentence() {
+    void missingImageIsReportedInOneSentence() {
         DockerOptions options =
                 DockerOptions.ofImage(
                         StandInCluster.newRunId(), 1, "raftlab-nowhere/nothing:never");

@@ -188,7 +188,7 @@ final class NodeProcessContainersTest {
 
     /** If another program ended the pause, the fault was not active for its whole time. */
     @Test
-    void pauseThatSomebodyElseEndedIsNotProven() throws Exception {
+    void pauseThatAnotherProgramEndedIsNotProven() throws Exception {
         try (Engine engine = ContainerEngine.require()) {
             Injected pause = cluster.inject(new Pause(List.of("n3")));
             assertProven(pause.outcome());
@@ -199,7 +199,7 @@ final class NodeProcessContainersTest {
     }
 
     @Test
-    void healAllStartsAndThawsWhateverHeldTheNodes() throws Exception {
+    void healAllEndsKillsPausesAndCuts() throws Exception {
         assertProven(cluster.inject(new Kill(List.of("n1"))).outcome());
         assertProven(cluster.inject(new Pause(List.of("n2"))).outcome());
         assertProven(cluster.inject(new Cut(List.of(N1_TO_N2))).outcome());
@@ -209,7 +209,7 @@ final class NodeProcessContainersTest {
     }
 
     @Test
-    void nodeItselfHasNoPowers() throws IOException {
+    void nodeContainerHasNoPrivileges() throws IOException {
         try (Engine engine = ContainerEngine.require()) {
             var host =
                     engine.commands()

@@ -170,8 +170,8 @@ final class RaftRequestsContainersTest {
     @Test
     void replacedMemberStartsEmptyAndCatchesUp() throws Exception {
         NodeStatus before = status(follower());
-        // The node's own files may be back already: the leader sends the log to a node that asks
-        // for votes and does not know that it was removed.
+        // A marker file shows the wipe, because the node's log may be back already. If a removed
+        // node asks for votes, the leader sends it the log.
         PodShell files = cluster.cluster().pod(before.node()).shell();
         String old = Disks.FILES + "/old-file";
         files.check("touch " + old, COMMAND_MILLIS);

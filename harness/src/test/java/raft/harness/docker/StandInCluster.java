@@ -44,7 +44,7 @@ final class StandInCluster implements AutoCloseable {
     /** Longest time for a datagram to arrive under load. Only a failing test waits this long. */
     private static final long DELIVERY_MILLIS = 10_000;
 
-    /** How long to wait for a datagram that must not arrive. Others need well under 1 ms. */
+    /** How long to wait for a datagram that must not arrive. Delivery takes well under 1 ms. */
     private static final long SILENCE_MILLIS = 150;
 
     private static final long OUTCOME_MILLIS = 60_000;
@@ -84,7 +84,7 @@ final class StandInCluster implements AutoCloseable {
     static StandInCluster startReal(Path folder, int nodeCount, int spareCount) throws IOException {
         String runId = newRunId();
         Path jar = ProjectFolder.find().resolve("raft-node/target/raft-node.jar");
-        assertThat(jar).as("mvn package makes it").exists();
+        assertThat(jar).as("built by mvn package").exists();
         DockerOptions options = DockerOptions.ofJar(runId, nodeCount, jar).withSpares(spareCount);
         return new StandInCluster(DockerCluster.start(options, folder, System.err::println), runId);
     }
@@ -225,7 +225,7 @@ final class StandInCluster implements AutoCloseable {
         return arrived;
     }
 
-    /** Counts the datagrams that came from the nodes' addresses of one family. */
+    /** Counts the received datagrams per link, for either IPv4 or IPv6. */
     private Map<Link, Long> received(Function<Pod, String> address)
             throws IOException, InterruptedException {
         Map<String, String> names = new TreeMap<>();

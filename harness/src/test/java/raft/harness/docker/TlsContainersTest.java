@@ -37,10 +37,10 @@ final class TlsContainersTest {
     private static final Bytes ONE = Bytes.ofText("1");
 
     @Test
-    void nodesServeWhoTheirAuthorityKnowsAndNobodyElse(@TempDir Path folder) throws Exception {
+    void nodesServeOnlyClientsSignedByTheirAuthority(@TempDir Path folder) throws Exception {
         ContainerEngine.require().close();
         Path jar = ProjectFolder.find().resolve("raft-node/target/raft-node.jar");
-        assertThat(jar).as("mvn package makes it").exists();
+        assertThat(jar).as("built by mvn package").exists();
         String runId = StandInCluster.newRunId();
         try (RunAuthority authority = RunAuthority.make();
                 RunAuthority other = RunAuthority.make();

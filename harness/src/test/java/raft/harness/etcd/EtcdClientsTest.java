@@ -129,7 +129,7 @@ final class EtcdClientsTest {
     }
 
     @Test
-    void casThatExpectsNothingComparesTheCreation() throws Exception {
+    void casThatExpectsNilComparesTheCreateRevision() throws Exception {
         Value change = Value.of(Value.NIL, Value.of(2));
         Completion.Operation ended = run(invocation("cas", change));
         assertThat(ended.type()).as("the answer does not say succeeded").isEqualTo(Type.FAIL);
@@ -148,7 +148,7 @@ final class EtcdClientsTest {
                 "200 | <html>                                                    | write | INFO",
                 "500 | <html>                                                    | read  | FAIL",
             })
-    void errorsAreCertainOnlyWhereEtcdProposedNothing(
+    void writeCertainlyFailsOnlyIfEtcdProposedNothing(
             int httpStatus, String body, String f, Type type) throws Exception {
         status = httpStatus;
         answer = body;
@@ -177,7 +177,7 @@ final class EtcdClientsTest {
     }
 
     @Test
-    void closingEndsWhatIsUnderWayAndLaterCallsAtOnce() throws Exception {
+    void closeEndsPendingAndLaterCallsAtOnce() throws Exception {
         silent = true;
         EtcdClients clients =
                 new EtcdClients(Map.of("n1", server.getAddress()), false, completions::add);

@@ -62,7 +62,7 @@ final class FaultPlanTest {
 
     /** A paused process cannot shut down after SIGTERM, so the restart could not be proven. */
     @Test
-    void pausesAndGentleEndsDoNotOverlap() {
+    void pausesAndGracefulStopsDoNotOverlap() {
         int overlaps = 0;
         for (long seed = 1; seed <= 300; seed++) {
             List<PlannedFault> faults =
@@ -82,7 +82,7 @@ final class FaultPlanTest {
     }
 
     @Test
-    void allKindsAreDrawnAndTheLeaderMostOften() {
+    void allKindsArePickedAndManyTargetTheLeader() {
         Set<FaultKind> seen = new HashSet<>();
         long aimed = 0;
         long total = 0;
@@ -113,7 +113,7 @@ final class FaultPlanTest {
     }
 
     @Test
-    void singleKindsAreDrawnAlone() {
+    void onlyTheRequestedKindsArePicked() {
         FaultPlan plan =
                 FaultPlan.generate(4, NODES, FaultChoice.parse("clock-jump,clock-reset"), 60_000);
         assertThat(plan.faults())
@@ -122,7 +122,7 @@ final class FaultPlanTest {
     }
 
     @Test
-    void whatIsNotPossibleIsNotDrawnUnlessItIsInsistedOn() {
+    void impossibleKindsAreDroppedUnlessARequestWouldBeEmpty() {
         Set<FaultKind> impossible = EnumSet.copyOf(FaultKind.drawnOf(Family.CLOCK));
         assertThat(FaultChoice.parse("all").within(impossible).kinds())
                 .doesNotContainAnyElementsOf(impossible)
@@ -134,7 +134,7 @@ final class FaultPlanTest {
     }
 
     @Test
-    void mistypedKindsAreAnsweredWithThoseOfTheFamily() {
+    void errorForAMistypedKindListsItsFamily() {
         assertThatThrownBy(() -> FaultChoice.parse("clock-jmp"))
                 .hasMessageContaining("unknown fault 'clock-jmp'")
                 .hasMessageContaining("clock-jump")
@@ -169,7 +169,7 @@ final class FaultPlanTest {
     }
 
     @Test
-    void recipeThatIsAskedForByNameIsDrawnAlone() {
+    void onlyTheRequestedRecipeIsPicked() {
         FaultPlan plan =
                 FaultPlan.generate(4, NODES, FaultChoice.parse("pause-stale-leader"), 60_000);
         assertThat(plan.faults())

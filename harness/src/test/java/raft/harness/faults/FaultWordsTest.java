@@ -8,7 +8,7 @@ import java.util.List;
 
 final class FaultWordsTest {
     @Test
-    void linksBetweenTwoSidesAreToldBySides() {
+    void linksBetweenTwoGroupsAreShownAsGroups() {
         assertThat(FaultWords.links("cut [n1->n3, n2->n3, n3->n1, n3->n2]"))
                 .isEqualTo("cut n3 <-> n1,n2");
         assertThat(FaultWords.links("dropped on n1->n3, n1->n2"))
@@ -17,7 +17,7 @@ final class FaultWordsTest {
     }
 
     @Test
-    void allLinksAreToldAsSuch() {
+    void completeListOfLinksIsShownAsAllLinks() {
         assertThat(
                         FaultWords.links(
                                 "lose 10 % on [n1->n2, n1->n3, n2->n1, n2->n3, n3->n1, n3->n2]"))
@@ -25,7 +25,7 @@ final class FaultWordsTest {
     }
 
     @Test
-    void linesThatDifferInNamesAndNumbersOnlyAreToldOnce() {
+    void linesThatDifferOnlyInNamesAndNumbersAreShownOnce() {
         assertThat(
                         FaultWords.brief(
                                 List.of(

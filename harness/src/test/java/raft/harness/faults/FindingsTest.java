@@ -18,7 +18,7 @@ final class FindingsTest {
         "INSTALLED, INDETERMINATE, INDETERMINATE",
         "SKIPPED, INDETERMINATE, INDETERMINATE",
     })
-    void faultOfSeveralNodesIsProvenOnlyWhereEveryPartIs(Status a, Status b, Status all) {
+    void faultOfSeveralNodesIsProvenOnlyIfEveryPartIs(Status a, Status b, Status all) {
         FaultOutcome outcome =
                 Findings.all(List.of(Findings.of(a, "n1 ..."), Findings.of(b, "n2 ...")));
         assertThat(outcome).isEqualTo(new FaultOutcome(all, List.of("n1 ...", "n2 ...")));
@@ -33,7 +33,7 @@ final class FindingsTest {
         "INSTALLED, INDETERMINATE, INDETERMINATE",
         "SKIPPED, INDETERMINATE, INDETERMINATE",
     })
-    void faultOfSeveralNodesIsGoneWhereNoPartOfItIsLeft(Status a, Status b, Status gone) {
+    void faultOfSeveralNodesIsGoneIfNoPartIsLeft(Status a, Status b, Status gone) {
         FaultOutcome outcome =
                 Findings.gone(List.of(Findings.of(a, "n1 ..."), Findings.of(b, "n2 ...")));
         assertThat(outcome).isEqualTo(new FaultOutcome(gone, List.of("n1 ...", "n2 ...")));

@@ -14,7 +14,7 @@ final class NodeLogsTest {
     @TempDir private Path folder;
 
     @Test
-    void crashesAndLinesOfTheUserAreFound() throws IOException {
+    void crashesAndUserDefinedPatternsAreFound() throws IOException {
         Path node = Files.createDirectories(folder.resolve("nodes/db1"));
         Files.writeString(
                 node.resolve("node.log"), "started\npanic: out of order\n at x\nWARN checksum\n");

@@ -92,7 +92,7 @@ class RaftRulesTest {
     }
 
     @Test
-    void aKilledNodeMayForgetTermsOfOtherReports() {
+    void aKilledNodeMayForgetATermThatOnlyItsRoleReported() {
         see("n1", "term", 3, "");
         see("n1", "role", 4, "candidate");
         see("n1", "role", 3, "");

@@ -26,7 +26,7 @@ final class NightMergeTest {
 
     @TempDir private Path folder;
 
-    /** The verdicts of tests with five nodes; all others are valid. */
+    /** The verdict of tests with five nodes. Tests with three nodes are valid. */
     private String verdict = "violation";
 
     private static NightOptions options(Shard shard, String source) {

@@ -124,7 +124,7 @@ final class NightTest {
                 run(
                         options("", 1),
                         (arguments, log, limit) ->
-                                // With three nodes, the finding is another one than last night.
+                                // With three nodes, the failure differs from last night's.
                                 arguments.contains("kill") && arguments.contains("3")
                                         ? new Night.Finished(results("violation"), 1)
                                         : launch(arguments));

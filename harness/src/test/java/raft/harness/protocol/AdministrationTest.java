@@ -37,7 +37,7 @@ final class AdministrationTest {
     }
 
     @Test
-    void majorityIsOneOfTheVotersAndNotOfWhoeverElseFollows() {
+    void onlyVotersCountTowardsTheMajority() {
         assertThat(
                         Administration.committedVoters(
                                 List.of(
@@ -48,7 +48,7 @@ final class AdministrationTest {
     }
 
     @Test
-    void votersAreUnknownWhileNobodyLeadsOrAChangeIsUnderWay() {
+    void votersAreUnknownWithoutALeaderOrDuringAChange() {
         assertThat(
                         Administration.committedVoters(
                                 List.of(node("n1", "follower", 4, "n1", "n2", "n3"))))

@@ -40,7 +40,7 @@ class ConversationTest {
     }
 
     @Test
-    void whatWasNeverSentOrOnlyRegisteredDidNotHappen() {
+    void operationIsUnsentIfOnlyItsRegistrationWasSent() {
         Conversation conversation = append(Retry.IN_SESSION);
         conversation.failed(Ending.TIMED_OUT);
         assertThat(conversation.timeUp(true)).isEqualTo(Ending.TIMED_OUT_UNSENT);
@@ -60,7 +60,7 @@ class ConversationTest {
     }
 
     @Test
-    void expiredSessionIsRegisteredAgainWhereNothingWasSentInIt() {
+    void expiredSessionIsRegisteredAgainIfNoAttemptIsUncertain() {
         session.opened(9);
         Conversation conversation = append(Retry.IN_SESSION);
         assertThat(conversation.request()).isInstanceOf(Request.InSession.class);
@@ -69,7 +69,7 @@ class ConversationTest {
     }
 
     @Test
-    void answerKeptByTheSessionIsTheLastWord() {
+    void refusalOfARetryIsCertainOnlyInASession() {
         session.opened(9);
         Conversation conversation = append(Retry.IN_SESSION);
         conversation.failed(Ending.TIMED_OUT);
@@ -88,7 +88,7 @@ class ConversationTest {
     }
 
     @Test
-    void aFullStoreRefusesForGoodWhatNoEarlierAttemptMayHaveDone() {
+    void noSpaceIsACertainFailureUnlessAnEarlierAttemptTimedOut() {
         session.opened(9);
         Conversation conversation = append(Retry.IN_SESSION);
         assertThat(conversation.refused(Refusal.NO_SPACE)).isEqualTo(ended(Ending.REFUSED));

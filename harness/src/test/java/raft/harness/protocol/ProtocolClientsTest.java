@@ -53,7 +53,7 @@ class ProtocolClientsTest {
         for (AutoCloseable one : opened.reversed()) {
             one.close();
         }
-        assertThat(completions).as("completions nobody expected").isEmpty();
+        assertThat(completions).as("unexpected completions").isEmpty();
     }
 
     // ---- Operations and values
@@ -92,7 +92,7 @@ class ProtocolClientsTest {
     }
 
     @Test
-    void whatTheProtocolCannotCarryIsNeverSent() throws Exception {
+    void unsupportedOperationsAreNeverSent() throws Exception {
         ScriptedNode node = node(_ -> DONE);
         ProtocolClients clients = clients(node);
         assertThat(run(clients, "transfer", Value.of(1)))
@@ -210,11 +210,11 @@ class ProtocolClientsTest {
         ByteBuffer garbage = ByteBuffer.wrap(new byte[] {0, 0, 0, 9, 1, 2, 3, 4, 5, 6, 7, 8, 9});
         ProtocolClients noise = clients(node(_ -> new Step.Raw(garbage)));
         assertThat(run(noise, "write", Value.of(1)))
-                .isEqualTo("INFO 1 connection-lost: A reply has no status 9.");
+                .isEqualTo("INFO 1 connection-lost: A reply has the unknown status 9.");
         ByteBuffer other = ClientCodec.encodeAnswer(99, new Reply.Unknown("?"));
         ProtocolClients wrongId = clients(node(_ -> new Step.Raw(other)));
         assertThat(run(wrongId, "write", Value.of(1)))
-                .startsWith("INFO 1 connection-lost: a reply to no open request, number 99");
+                .startsWith("INFO 1 connection-lost: unexpected reply with request ID 99");
         ByteBuffer huge = ByteBuffer.wrap(new byte[] {127, 0, 0, 0});
         ProtocolClients unbounded = clients(node(_ -> new Step.Raw(huge)));
         assertThat(run(unbounded, "write", Value.of(1)))
@@ -261,7 +261,7 @@ class ProtocolClientsTest {
     }
 
     @Test
-    void nodeThatWasRestartedBetweenOperationsCostsNothing() throws Exception {
+    void restartBetweenOperationsCausesNoFailure() throws Exception {
         ScriptedNode first = node(_ -> DONE);
         ProtocolClients clients = clients(first);
         assertThat(run(clients, "write", Value.of(1))).isEqualTo("OK 1");
@@ -274,7 +274,7 @@ class ProtocolClientsTest {
     // ---- Life cycle
 
     @Test
-    void closeEndsWhatIsUnderWayAndWhatComesLater() throws Exception {
+    void closeEndsPendingAndLaterOperations() throws Exception {
         ScriptedNode node = node(_ -> new Step.Hang());
         ScriptedNode deaf = open(new ScriptedNode(0, new Greeting.Hang(), _ -> DONE));
         ProtocolClients clients = clients(Map.of("n1", node.address(), "n2", deaf.address()));
@@ -301,7 +301,7 @@ class ProtocolClientsTest {
     }
 
     @Test
-    void misuseIsABug() throws Exception {
+    void unknownNodeOrBusyProcessThrows() throws Exception {
         ScriptedNode node = node(_ -> new Step.Hang());
         ProtocolClients clients = clients(node);
         assertThatThrownBy(
@@ -320,7 +320,7 @@ class ProtocolClientsTest {
     }
 
     @Test
-    void manyProcessesAtOnceEachGetExactlyOneCompletionAnOperation() throws Exception {
+    void concurrentProcessesGetOneCompletionPerOperation() throws Exception {
         InstantServer server = open(InstantServer.start("n1"));
         ProtocolClients clients = clients(Map.of("n1", server.address()));
         int processCount = 50;

@@ -43,7 +43,7 @@ final class StatusProbeTest {
     }
 
     @Test
-    void whatIsMissingIsEmpty() throws IOException {
+    void missingFieldsAreEmpty() throws IOException {
         assertThat(StatusProbe.parse("n1", "{\"leader\":null}"))
                 .isEqualTo(new NodeStatus("n1", true, "", 0, null, 0, 0, 0, "{\"leader\":null}"));
     }
@@ -54,7 +54,7 @@ final class StatusProbeTest {
         assertThatIOException().isThrownBy(() -> StatusProbe.parse("n1", "[]"));
     }
 
-    /** The lab must not take the old changes for those of a restarted node. */
+    /** The lab must not mistake the old changes for those of a restarted node. */
     @Test
     void aNodeThatDoesNotAnswerForAWhileReportsNoChangeTwice() throws IOException {
         var hangs = new AtomicBoolean();

@@ -26,7 +26,7 @@ class TranslationTest {
     private static final Learnt NONSENSE = new Learnt(Ending.UNINTELLIGIBLE, null);
 
     @Test
-    void readTellsWhateverTheKeyHolds() {
+    void readReturnsAnyKindOfValue() {
         Request read = request("read", Value.NIL);
         assertThat(read).isEqualTo(new Request.Get(K));
         assertLearnt(read, new Result.Found(FIVE), Value.of(5));
@@ -73,7 +73,7 @@ class TranslationTest {
     }
 
     @Test
-    void pairsAreOfAVersionedRegister() {
+    void pairsMeanAVersionedRegister() {
         Request read = request("read", Value.of(Value.NIL, Value.NIL));
         assertThat(read).isEqualTo(new Request.GetVersioned(K, Consistency.LINEARIZABLE));
         assertLearnt(read, new Result.Versioned(4, FIVE), Value.of(Value.of(4), Value.of(5)));
@@ -92,7 +92,7 @@ class TranslationTest {
     }
 
     @Test
-    void whatThereIsNoRequestForIsSaid() {
+    void operationWithoutARequestIsRefused() {
         assertThatThrownBy(() -> request("transfer", Value.NIL))
                 .hasMessage("the client protocol has no 'transfer'");
         assertThatThrownBy(() -> request("append", Value.NIL))

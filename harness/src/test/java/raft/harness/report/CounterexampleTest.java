@@ -50,7 +50,7 @@ final class CounterexampleTest {
     }
 
     @Test
-    void pictureBendsTimeToLabelEachOperation() {
+    void pictureStretchesTimeToLabelEachOperation() {
         add(11_031, 30, Type.INVOKE, "write", Value.of(364));
         add(11_146, 30, Type.OK, "write", Value.of(364));
         add(11_296, 31, Type.INVOKE, "cas", Value.of(Value.of(364), Value.of(373)));

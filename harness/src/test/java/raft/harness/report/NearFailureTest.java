@@ -21,7 +21,7 @@ final class NearFailureTest {
     }
 
     @Test
-    void anEarlyFailureLeavesPlaceForWhatFollowed() {
+    void anEarlyFailureLeavesRoomForLaterItems() {
         assertThat(afterTwenty(2).items()).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);
         assertThat(afterTwenty(2).startsLate()).isFalse();
     }

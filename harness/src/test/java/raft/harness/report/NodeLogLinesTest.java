@@ -24,7 +24,7 @@ final class NodeLogLinesTest {
     }
 
     @Test
-    void simulatedNodesLogWhatTheirProcessesWouldAtTheMomentWhenItHappens() throws Exception {
+    void simulatedNodesLogLikeRealOnesInVirtualTime() throws Exception {
         String leader;
         try (SimulatedCluster cluster = simulated()) {
             cluster.nodeLog(new NodeLogFiles(folder));
@@ -47,7 +47,7 @@ final class NodeLogLinesTest {
     }
 
     @Test
-    void listeningToTheNodesChangesNothingAndEqualRunsLogTheSame() throws Exception {
+    void loggingDoesNotChangeTheRunAndEqualRunsLogTheSame() throws Exception {
         List<String> logs = new ArrayList<>();
         List<Long> digests = new ArrayList<>();
         for (String run : List.of("one", "other", "unheard")) {

@@ -198,7 +198,7 @@ final class ReportPageTest {
     }
 
     @Test
-    void whatIsInTheFilesStaysText() throws IOException {
+    void htmlInTheFilesIsEscaped() throws IOException {
         history();
         Files.writeString(
                 folder.resolve("test.json"),
@@ -212,7 +212,7 @@ final class ReportPageTest {
     }
 
     @Test
-    void nothingInThePageLeadsOutOfIt() throws IOException {
+    void pageHasNoExternalLinksOrResources() throws IOException {
         history();
         String page = page();
         assertThat(page).contains("default-src 'none'");
@@ -245,7 +245,7 @@ final class ReportPageTest {
     }
 
     @Test
-    void aStretchHoldsOnlyItsOperations() throws IOException {
+    void pageOfATimeRangeHoldsOnlyItsOperations() throws IOException {
         history();
         Path part = folder.resolve("part.html");
         ReportPage.write(folder, part, 4_000_000, 7_000_000);

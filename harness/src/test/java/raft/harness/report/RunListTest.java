@@ -37,7 +37,7 @@ final class RunListTest {
                     + "\"availability\":{\"longestUnavailableMillis\":400}}";
 
     @Test
-    void newestComesFirstAndHalfWrittenRunsAreListedAsWhatTheyAre() throws IOException {
+    void newestComesFirstAndHalfWrittenRunsAreMarked() throws IOException {
         run("register/20261124T010000-7", TEST, RESULTS);
         run("register/20261124T020000-8", TEST, "");
         run("set/20261125T000000-9", "{\"cluster", "");
@@ -77,7 +77,7 @@ final class RunListTest {
     }
 
     @Test
-    void onlyTheRunsThatAreAskedForAreOpenedAndRemovedOnesLeave() throws IOException {
+    void onlyRequestedRunsAreIndexedAndRemovedOnesAreDropped() throws IOException {
         Path older = run("register/20261124T010000-7", TEST, RESULTS);
         run("register/20261124T020000-8", TEST, RESULTS);
         var list = new RunList(root);
@@ -102,7 +102,7 @@ final class RunListTest {
         assertThat(list.find("latest")).hasFileName("20261124T020000-77");
         assertThatThrownBy(() -> list.find("register"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("fits 2 runs");
+                .hasMessageContaining("matches 2 runs");
         assertThatThrownBy(() -> list.find("moon"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no run or file is called 'moon'");

@@ -49,7 +49,7 @@ final class SituationTest {
     }
 
     @Test
-    void otherNodesWereNotOrStillTheLeader() {
+    void situationNamesTheCurrentLeader() {
         assertThat(at(2, "n1")).isEqualTo("n1 had been the leader of term 1 for 1.0 s.");
         assertThat(at(2, "n3")).isEqualTo("n3 was not the leader. n1 had led term 1 for 1.0 s.");
         assertThat(at(0.5, "n3")).isEmpty();

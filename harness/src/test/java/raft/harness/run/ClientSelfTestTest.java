@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Clients that make the mistakes of beginners. */
+/** Checks that the self-test finds typical mistakes in clients. */
 final class ClientSelfTestTest {
     private static final Set<String> ALL = Set.of("read", "write", "cas");
 
@@ -29,13 +29,13 @@ final class ClientSelfTestTest {
     }
 
     @Test
-    void aRightClientPasses() throws Exception {
+    void aCorrectClientPasses() throws Exception {
         assertThat(wrong()).isEmpty();
         assertThat(cluster.healed).hasSize(1);
     }
 
     @Test
-    void aTimeoutIsNoFailure() throws Exception {
+    void aTimeoutMustBeReportedAsUnknown() throws Exception {
         // The store executes the write, but the client gave up and reports a failure.
         cluster.answer =
                 (asked, right) ->
@@ -103,7 +103,7 @@ final class ClientSelfTestTest {
     }
 
     @Test
-    void aClientThatNeverSucceedsTellsItsLastError() throws Exception {
+    void lastErrorIsReportedIfNoWriteSucceeds() throws Exception {
         cluster.refusal = ClientSelfTestTest::refused;
         assertThat(wrong())
                 .isEqualTo(

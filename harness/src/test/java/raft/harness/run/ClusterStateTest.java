@@ -14,7 +14,7 @@ import raft.harness.faults.Trigger.Stage;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What is known about five nodes, with and without commit indexes in their status. */
+/** Tests with five nodes, with and without commit indexes in their status. */
 final class ClusterStateTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");
 
@@ -81,7 +81,7 @@ final class ClusterStateTest {
     }
 
     @Test
-    void nodeHasCaughtUpWhenItFollowsTheLeaderAndHasTheEntriesOfItsReturn() {
+    void nodeHasCaughtUpWhenItHasTheEntriesCommittedBeforeItsReturn() {
         observe("n1", 3, 50, 50, 50, 50, 50);
         state.faultStarted(1, kill("n4"));
         observe("n1", 3, 90, 90, 90, -1, 90);

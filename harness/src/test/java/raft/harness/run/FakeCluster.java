@@ -44,7 +44,7 @@ final class FakeCluster implements Cluster {
     /** If false, the leader never changes, whatever faults are injected. */
     boolean leaderYields = true;
 
-    /** When no node is the leader, in nanoseconds since the start. */
+    /** Whether there is no leader at the given time, in nanoseconds since the start. */
     LongPredicate leaderless = nanos -> false;
 
     /** How long it takes until a fault is active and proven. */

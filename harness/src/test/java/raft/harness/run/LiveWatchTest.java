@@ -39,7 +39,7 @@ class LiveWatchTest {
     }
 
     @Test
-    void saysAStaleReadBeforeTheRunHasEnded() throws InterruptedException {
+    void reportsAStaleReadBeforeTheRunHasEnded() throws InterruptedException {
         try (var watch = new LiveWatch(Models.CAS_REGISTER, this::hear)) {
             written(watch, 1);
             written(watch, 2);

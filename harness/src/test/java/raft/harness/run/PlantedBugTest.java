@@ -56,7 +56,7 @@ final class PlantedBugTest {
     }
 
     @Test
-    void bugOfTheUsersOwnIsReadFromAFile() throws Exception {
+    void userDefinedBugIsReadFromAFile() throws Exception {
         Path file = folder.resolve("mine.json");
         Files.writeString(
                 file,
@@ -68,7 +68,7 @@ final class PlantedBugTest {
     }
 
     @Test
-    void fileThatDescribesNoBugIsNamedWithWhatItLacks() throws Exception {
+    void invalidBugFileIsRefusedWithTheReason() throws Exception {
         Path file = folder.resolve("mine.json");
         assertThatThrownBy(() -> PlantedBug.named(file.toString()))
                 .isInstanceOf(IllegalArgumentException.class)

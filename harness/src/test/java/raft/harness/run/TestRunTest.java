@@ -41,7 +41,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Whole runs on a fake cluster in virtual time that is correct, wrong, unresponsive or broken. */
+/** Whole runs in virtual time, on a fake cluster that is correct, wrong, unresponsive or broken. */
 final class TestRunTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final FaultPlan PLAN =
@@ -92,7 +92,7 @@ final class TestRunTest {
     }
 
     @Test
-    void rightStoreUnderProvenFaultsIsValid() throws Exception {
+    void correctStoreUnderProvenFaultsIsValid() throws Exception {
         Results results = run();
         assertThat(results.reasons()).isEmpty();
         assertThat(results.gates()).allMatch(Results.GateResult::passed);
@@ -150,7 +150,7 @@ final class TestRunTest {
                         "inject", "inject", "heal", "heal", "inject", "inject", "heal", "heal");
     }
 
-    /** The second check has no time, but the violation was found while the run was going on. */
+    /** With 1 ms, the final check runs out of time, but the live check has found the violation. */
     @ParameterizedTest
     @CsvSource({"60000", "1"})
     void staleReadIsAViolationWithTheOperationsConcerned(long budgetMillis) throws Exception {
@@ -224,7 +224,7 @@ final class TestRunTest {
     }
 
     @Test
-    void faultThatTakesLongToBeInForceStaysThereAtLeastHalfOfItsTime() throws Exception {
+    void slowlyInjectedFaultStaysActiveForAtLeastHalfOfItsTime() throws Exception {
         cluster.injectNanos = 900_000_000;
         Results results =
                 run(
@@ -323,7 +323,7 @@ final class TestRunTest {
 
     /** Programs need not report their leader. Any node will do for "partition". */
     @Test
-    void faultNamedForTheLeaderIsNoEvidenceIfNobodyKnewTheLeader() throws Exception {
+    void leaderFaultIsNoEvidenceIfTheLeaderWasUnknown() throws Exception {
         cluster.term = 0;
         cluster.leaderYields = false;
         cluster.leaderless = nanos -> true;
@@ -332,11 +332,11 @@ final class TestRunTest {
         assertThat(failed(results)).contains("partition-leader-alone-proven");
         assertThat(results.gates())
                 .extracting(Results.GateResult::words)
-                .anyMatch(words -> words.endsWith("but nobody knew which node was the leader"));
+                .anyMatch(words -> words.endsWith("but the leader was never known"));
     }
 
     @Test
-    void withoutAKnownLeaderOnlyOtherFaultsAreDrawnAndALineSaysWhy() throws Exception {
+    void withoutAKnownLeaderNoLeaderFaultsArePickedAndALineSaysWhy() throws Exception {
         cluster.term = 0;
         cluster.leaderYields = false;
         cluster.leaderless = nanos -> true;
@@ -353,7 +353,7 @@ final class TestRunTest {
     }
 
     @Test
-    void faultNamedForTheLeaderIsSkippedWithTheReasonIfTheLeaderCannotBeKnown() throws Exception {
+    void leaderFaultIsSkippedWithTheReasonIfTheLeaderCannotBeKnown() throws Exception {
         cluster.whyNoLeader = "nobody asks for the leader";
         Results results = drawn("kill-leader");
         assertThat(results.verdict()).isEqualTo("insufficient-evidence");
@@ -382,8 +382,7 @@ final class TestRunTest {
 
     /** The cluster refuses nearly everything until the final reads. */
     @Test
-    void systemThatHardlyDidAnythingIsNoEvidenceAlthoughEachKindSucceededAndAllKeysWereRead()
-            throws Exception {
+    void tooFewSuccessfulOperationsAreNoEvidence() throws Exception {
         cluster.refusal =
                 asked ->
                         !cluster.healedAll && cluster.asked.size() > 200
@@ -399,7 +398,7 @@ final class TestRunTest {
     }
 
     @Test
-    void systemThatFaultsDeniedMostOfTheTimeIsEnoughEvidenceByWhatItDidBetween() throws Exception {
+    void successesBetweenLongFaultsAreEnoughEvidence() throws Exception {
         cluster.refusal =
                 asked ->
                         cluster.injected.size() > cluster.healed.size()
@@ -435,7 +434,7 @@ final class TestRunTest {
     }
 
     @Test
-    void leaderThatNeverChangesAlthoughAimedAtIsNoEvidence() throws Exception {
+    void leaderThatSurvivesAllLeaderFaultsIsNoEvidence() throws Exception {
         cluster.leaderYields = false;
         Results results = run();
         assertThat(results.gates())
@@ -445,7 +444,7 @@ final class TestRunTest {
     }
 
     @Test
-    void processThatMayStillBeAtItGoesOnUnderANewName() throws Exception {
+    void clientGetsANewProcessNumberAfterAnUnknownOutcome() throws Exception {
         cluster.answer =
                 (asked, right) ->
                         asked.f().equals("write") && asked.process() < 10
@@ -464,7 +463,7 @@ final class TestRunTest {
     }
 
     @Test
-    void clusterWhoseConnectionBreaksIsNotToldAsAFullDisk() throws Exception {
+    void brokenConnectionIsNotReportedAsAFullDisk() throws Exception {
         int[] count = {0};
         cluster.answer =
                 (asked, right) -> {
@@ -497,7 +496,7 @@ final class TestRunTest {
     }
 
     @Test
-    void clusterThatDoesNotComeUpIsAnErrorInItsOwnWords() throws Exception {
+    void clusterThatDoesNotStartIsAnErrorWithItsOwnMessage() throws Exception {
         Results results =
                 run(
                         PLAN,
@@ -656,7 +655,7 @@ final class TestRunTest {
                         });
         assertThat(results.faults())
                 .extracting(Results.FaultResult::id)
-                .as("the start was logged before fault 3 waited for it")
+                .as("'started' was logged before fault 3 began to wait for it")
                 .containsExactly(1L, 2L);
         assertThat(results.faults().getLast().askedMillis()).isBetween(5_000L, 5_200L);
     }
@@ -670,7 +669,7 @@ final class TestRunTest {
         assertThat(results.faults().getFirst().healAskedMillis()).isBetween(13_000L, 13_200L);
     }
 
-    /** The order was not reached, so naming the recipe must not be enough. */
+    /** In the second run, the leader disappears, so the recipe's last fault never starts. */
     @Test
     void recipeThatWasAskedForMustBeCompleted() throws Exception {
         assertThat(failed(drawn("kill-stale-leader"))).isEmpty();
@@ -680,11 +679,11 @@ final class TestRunTest {
         assertThat(failed(results)).contains("kill-stale-leader-proven");
         assertThat(results.gates())
                 .extracting(Results.GateResult::words)
-                .anyMatch(words -> words.endsWith("but the last fault of the order never started"));
+                .anyMatch(words -> words.endsWith("but the recipe's last fault never started"));
     }
 
     @Test
-    void recipeThatTheClusterCannotDoIsExplainedOnlyToThoseWhoAskedForIt() {
+    void impossibleRecipeIsReportedOnlyIfRequestedByName() {
         Map<FaultKind, String> impossible =
                 Map.of(FaultKind.DISK_LOST_WRITES_ALL, "not on this moon");
         assertThat(FaultChoice.parse("kill").impossible(impossible)).isEmpty();
@@ -710,7 +709,7 @@ final class TestRunTest {
     }
 
     @Test
-    void allIsWhatTheClusterCanDo() throws Exception {
+    void allMeansEveryFaultThatTheClusterSupports() throws Exception {
         for (FaultKind kind : FaultKind.values()) {
             if (kind.family() != Family.PAUSE && kind.family() != Family.KILL) {
                 cluster.impossible.put(kind, "not on this moon");
@@ -739,7 +738,7 @@ final class TestRunTest {
     }
 
     @Test
-    void planForOtherNodesOrOfNonsenseIsRefusedInOneSentence() throws Exception {
+    void invalidPlanIsRefusedWithItsFileName() throws Exception {
         Path file = root.resolve("p.json");
         for (String bad :
                 List.of(
@@ -797,7 +796,7 @@ final class TestRunTest {
     }
 
     @Test
-    void crashOfAnyRunTimeInANodesLogIsAViolation() throws Exception {
+    void crashMessageOfAnyLanguageInANodesLogIsAViolation() throws Exception {
         for (String words :
                 List.of(
                         "panic: runtime error: index out of range",
@@ -873,7 +872,7 @@ final class TestRunTest {
 
     /** A fault whose injection was not proven may still have happened. */
     @Test
-    void faultThatWasNeitherProvenToBeginNorToEndIsNoEvidenceWhateverOthersWere() throws Exception {
+    void oneFaultThatMayStillBeActiveSpoilsTheEvidence() throws Exception {
         Results results =
                 twoPausesOfWhichTheFirst(
                         FaultOutcome.Status.INDETERMINATE, FaultOutcome.Status.INDETERMINATE);
@@ -886,7 +885,7 @@ final class TestRunTest {
 
     @ParameterizedTest
     @CsvSource({"INDETERMINATE, INSTALLED", "INDETERMINATE, SKIPPED", "SKIPPED, SKIPPED"})
-    void faultThatWasNotProvenButIsCertainlyGoneSpoilsNothingThatOthersShow(
+    void unprovenFaultThatIsGoneDoesNotSpoilTheEvidence(
             FaultOutcome.Status injected, FaultOutcome.Status healed) throws Exception {
         assertThat(twoPausesOfWhichTheFirst(injected, healed).verdict()).isEqualTo("valid");
     }
@@ -904,8 +903,7 @@ final class TestRunTest {
 
     @ParameterizedTest
     @EnumSource(names = {"MEMBERSHIP_SHRINK", "CLOCK_JUMP"})
-    void faultThatAnotherKeptFromBeingProvenGoneIsAskedAgainWhenThatIsGone(FaultKind kind)
-            throws Exception {
+    void blockedHealIsRetriedAfterTheOtherFaultEnds(FaultKind kind) throws Exception {
         cluster.onHeal =
                 fault ->
                         fault.id() == 2 || cluster.healed.stream().anyMatch(done -> done.id() == 2)
@@ -997,7 +995,7 @@ final class TestRunTest {
     }
 
     @Test
-    void memberThatDoesNotTellItsStateAtTheEndIsNoEvidenceAndEqualOnesAre() throws Exception {
+    void everyMemberMustReportItsFinalStateHash() throws Exception {
         cluster.statusJson = node -> node.equals("n2") ? "{}" : "{\"stateHash\":\"a\"}";
         Results results = run();
         assertThat(failed(results)).containsExactly("states-compared");
@@ -1013,7 +1011,7 @@ final class TestRunTest {
     }
 
     @Test
-    void twoWritesAcknowledgedAtOnePlaceOfTheLogAreOneThatWasLost() throws Exception {
+    void twoWritesAcknowledgedAtOneIndexMeanALostWrite() throws Exception {
         cluster.answer =
                 (asked, right) ->
                         asked.f().equals("write") && right.logIndex() > 500
@@ -1039,7 +1037,7 @@ final class TestRunTest {
     }
 
     @Test
-    void eachFaultSaysForHowLongNothingSucceededAndWhenItDidAgain() throws Exception {
+    void eachFaultReportsUnavailabilityAndRecoveryTime() throws Exception {
         // While a fault is active, every operation fails.
         cluster.answer =
                 (asked, right) ->
@@ -1065,7 +1063,7 @@ final class TestRunTest {
     }
 
     @Test
-    void whatNodesSaidOfThemselvesIsKept() throws Exception {
+    void statusSamplesAreSaved() throws Exception {
         Path samples = Path.of(run().run()).resolve("nodes/n1/status.jsonl");
         assertThat(Files.readAllLines(samples))
                 .hasSizeGreaterThan(4)

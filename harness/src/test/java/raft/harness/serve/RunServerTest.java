@@ -80,7 +80,7 @@ final class RunServerTest {
     }
 
     @Test
-    void whatNodesWroteIsTextThatRunsNothing() throws IOException {
+    void nodeLogsAreServedAsPlainText() throws IOException {
         assertThat(get("/latest/nodes/n1/node.log"))
                 .startsWith("HTTP/1.1 200")
                 .contains("Content-type: text/plain")
@@ -111,7 +111,7 @@ final class RunServerTest {
                 "/%2eruns.jsonl",
                 "/register/%zz"
             })
-    void noPathLeadsOut(String path) throws IOException {
+    void noPathEscapesTheFolder(String path) throws IOException {
         String answer = get(path);
         assertThat(answer).as(path).doesNotContain("secret\n").doesNotContain("\r\n\r\nsecret");
         assertThat(answer).as(path).doesNotContain("hidden");
@@ -126,7 +126,7 @@ final class RunServerTest {
                 "Host: localhost.evil.example\r\n",
                 "Host: 10.0.0.1\r\n"
             })
-    void aNameOfSomebodyElseIsRefused(String host) throws IOException {
+    void foreignHostHeaderIsRefused(String host) throws IOException {
         String answer = ask("GET /", host);
         assertThat(answer).doesNotContain("20261124T010000-7").startsWith("HTTP/1.1 4");
     }

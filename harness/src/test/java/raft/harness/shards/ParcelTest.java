@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-/** Results come back whole from the log of a job, or not at all. */
+/** Results are read from a job's log completely or not at all. */
 final class ParcelTest {
     @TempDir private Path folder;
 

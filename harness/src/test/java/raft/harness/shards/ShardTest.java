@@ -16,7 +16,7 @@ final class ShardTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "3", "4/3", "1/0", "-1/3", "a/b", "1/3/5"})
-    void otherWordsAreRefused(String text) {
+    void invalidShardsAreRefused(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Shard.parse(text))
                 .withMessageStartingWith("'" + text + "'");

@@ -25,7 +25,7 @@ final class CorpusScenariosTest {
     private static final String SCENARIO = ".scenario.json";
 
     @TestFactory
-    Stream<DynamicTest> theRuleStillBreaksAndTheRightNodeBreaksNone() throws IOException {
+    Stream<DynamicTest> plantedBugBreaksItsRuleAndTheCorrectNodeBreaksNone() throws IOException {
         List<Path> found;
         try (Stream<Path> files = Files.list(FOLDER)) {
             found = files.filter(file -> file.toString().endsWith(SCENARIO)).sorted().toList();
@@ -48,8 +48,8 @@ final class CorpusScenariosTest {
         SimRun.Result broken = SimRun.run(scenario, wrong, null);
         assertThat(broken.judgment().rule())
                 .as(
-                        "what %s did; where the code has moved on, ./raft sim run --bug %s"
-                                + " finds another",
+                        "rule that %s broke; if the code has changed, ./raft sim run --bug %s"
+                                + " finds a new scenario",
                         bug, bug)
                 .isEqualTo(rule);
         assertThat(SimRun.run(scenario, NodeCode.right(), null).judgment().words()).isEmpty();

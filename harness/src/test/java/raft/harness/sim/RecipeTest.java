@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Each recipe must bring its faults in the order that it promises. */
+/** Each recipe must inject its faults in the order that it promises. */
 final class RecipeTest {
     private static final long START_MILLIS = 3_000;
     private static final long LENGTH_MILLIS = 7_000;

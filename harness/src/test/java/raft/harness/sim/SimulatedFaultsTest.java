@@ -54,7 +54,7 @@ final class SimulatedFaultsTest {
 
     @ParameterizedTest
     @EnumSource(FaultKind.class)
-    void kindIsInForceAndGoneAgainOrSkippedWithAReason(FaultKind kind) {
+    void kindIsInjectedAndHealedOrSkippedWithAReason(FaultKind kind) {
         SimRun.Result result = run(kind);
         assertThat(result.judgment().words()).as(kind.label()).isEmpty();
         HistoryEvent.Type wanted =
@@ -85,7 +85,7 @@ final class SimulatedFaultsTest {
                 "PACKETS_RATE",
                 "PARTITION_FLAPPING"
             })
-    void messagesAreConcernedInTheShareThatWasAskedFor(FaultKind kind) {
+    void requestedShareOfMessagesIsAffected(FaultKind kind) {
         String evidence = evidence(ends(run(kind), "heal").getFirst());
         long[] counts =
                 java.util.regex.Pattern.compile("([0-9]+) of ([0-9]+) messages")
@@ -136,7 +136,7 @@ final class SimulatedFaultsTest {
     }
 
     @Test
-    void lostPowerTakesWritesThatWereUnderWay() {
+    void powerLossLosesUnsyncedWrites() {
         assertThat(evidence(ends(run(FaultKind.DISK_LOST_WRITES_LEADER), "inject").getFirst()))
                 .matches(".*lost its power and [1-9][0-9]* unsynced writes.*");
         assertThat(evidence(ends(run(FaultKind.DISK_TORN_WRITE), "inject").getFirst()))

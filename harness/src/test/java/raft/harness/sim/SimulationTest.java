@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Whole simulated runs: of the correct node, of nodes with planted bugs, and repeated ones. */
+/** Tests whole simulated runs: the correct node, planted bugs, and repeatability. */
 @Execution(ExecutionMode.CONCURRENT)
 final class SimulationTest {
     private static final Path SOURCES = Path.of("../raft-node/src/main/java");
@@ -44,7 +44,7 @@ final class SimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 9})
-    void rightNodeBreaksNoRule(long seed) {
+    void correctNodeBreaksNoRule(long seed) {
         SimRun.Result result = SimRun.run(Scenario.ofSeed(seed, 60_000), NodeCode.right(), null);
         assertThat(result.judgment().words()).as("./raft sim replay %d", seed).isEmpty();
         assertThat(result.operationCount()).isGreaterThan(500);
@@ -64,8 +64,8 @@ final class SimulationTest {
     }
 
     /**
-     * Checks that the comparison is not blind, with planted code whose behaviour depends on an
-     * identity hash code.
+     * Checks that the comparison can find a difference. The planted code depends on an identity
+     * hash code.
      *
      * <p>That hash code is 1 for every object in the other JVM (-XX:hashCode=2), and random in this
      * one. So the two runs certainly differ. The iteration order of Set.copyOf would not be enough:
@@ -81,12 +81,10 @@ final class SimulationTest {
                 .startsWith("in another JVM: event ");
     }
 
-    /**
-     * Only the rules about a term's promises and about the election timer can detect these bugs.
-     */
+    /** Each of these bugs is found only by the rule that is named with it. */
     @ParameterizedTest
     @CsvSource({"E4,election (§5.2)", "E9,election timer (§5.2)", "R7,acknowledged (Figure 2)"})
-    void promiseOfAnEarlierTermIsNoticed(String id, String rule) throws IOException {
+    void subtleBugIsFoundByItsRule(String id, String rule) throws IOException {
         NodeCode code = NodeCode.planted(PlantedBug.named(id), SOURCES);
         assertThat(
                         IntStream.rangeClosed(1, 150)
@@ -99,7 +97,6 @@ final class SimulationTest {
                 .hasValueSatisfying(result -> assertThat(result.judgment().words()).contains(rule));
     }
 
-    /** Each start of the JVM picks a new iteration order for Set.of. */
     @Test
     void comparisonNamesTheFirstDifferentEvent() {
         List<String> words = new ArrayList<>(Set.of("a", "b", "c", "d", "e", "f", "g", "h"));
@@ -121,7 +118,7 @@ final class SimulationTest {
     }
 
     @Test
-    void minimisedScenarioStillFailsAndSurvivesItsFile() throws IOException {
+    void minimisedScenarioStillFailsAfterSavingAndLoading() throws IOException {
         NodeCode code = NodeCode.planted(PlantedBug.named("C8"), SOURCES);
         Scenario scenario = Scenario.ofSeed(1, 60_000);
         SimRun.Result first = SimRun.run(scenario, code, null);
@@ -145,7 +142,7 @@ final class SimulationTest {
     }
 
     @Test
-    void drawIsNotChangedByOthers() {
+    void randomKeysDependOnlyOnTheirArguments() {
         long key = Keyed.key(42, Keyed.Purpose.NETWORK, 1, 2, 3);
         assertThat(Keyed.key(42, Keyed.Purpose.NETWORK, 1, 2, 3)).isEqualTo(key);
         assertThat(Keyed.key(42, Keyed.Purpose.NETWORK, 2, 1, 3)).isNotEqualTo(key);

@@ -46,7 +46,7 @@ final class WorkloadBugsTest {
                 "versioned-register",
                 "retries"
             })
-    void rightNodeIsValid(String workload) throws Exception {
+    void correctNodeIsValid(String workload) throws Exception {
         assertThat(run(workload, NodeCode.right())).isInstanceOf(Verdict.Valid.class);
     }
 
@@ -57,14 +57,14 @@ final class WorkloadBugsTest {
         "X3, list-append",
         "X3, queue",
     })
-    void plantedBugIsFoundByTheWorkloadOfItsClass(String bug, String workload) throws Exception {
+    void plantedBugIsFoundByTheMatchingWorkload(String bug, String workload) throws Exception {
         NodeCode code = NodeCode.planted(PlantedBug.named(bug), SOURCES);
         assertThat(run(workload, code)).isInstanceOf(Verdict.Violation.class);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"retries:sessions=off"})
-    void withoutSessionsARightNodeCarriesARepetitionOutAgain(String workload) throws Exception {
+    void withoutSessionsACorrectNodeAppliesARetryTwice(String workload) throws Exception {
         assertThat(run(workload, NodeCode.right())).isInstanceOf(Verdict.Violation.class);
     }
 

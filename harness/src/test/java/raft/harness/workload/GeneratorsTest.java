@@ -45,7 +45,7 @@ class GeneratorsTest {
                 case Step.Wait(long until) -> {
                     assertThat(until).as("no busy loop").isGreaterThan(now);
                     long next = ends.isEmpty() ? until : Math.min(until, ends.firstKey());
-                    assertThat(next).as("somebody is waited for").isLessThan(Long.MAX_VALUE);
+                    assertThat(next).as("the wait has an end").isLessThan(Long.MAX_VALUE);
                     now = next;
                 }
                 case Step.Exhausted() -> {
@@ -97,7 +97,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void staggerKeepsTheRateWhereProcessesAreFreeAndDoesNotMakeUpForLostTime() {
+    void staggerKeepsTheRateAndDoesNotMakeUpForLostTime() {
         Generator steady = Generators.stagger(10 * MILLI, random(), clients("a"));
         assertThat(run(steady, 10_000 * MILLI, MILLI, _ -> Type.OK)).hasSizeBetween(950, 1050);
         // Four processes that need one second each can run four operations per second. No burst
@@ -108,7 +108,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void reservedThreadsDoNothingElseAlsoUnderTheirLaterNumbers() {
+    void threadsStayReservedWhenTheirProcessNumberChanges() {
         Generator reserve = Generators.reserve(1, random(), clients("a"), clients("b"));
         List<Started> started =
                 run(
@@ -123,14 +123,14 @@ class GeneratorsTest {
     }
 
     @Test
-    void burstsRestAsLongAsTheyAreTold() {
+    void burstsPauseForTheGivenTime() {
         Generator bursts =
                 Generators.bursts(
                         100 * MILLI,
                         200 * MILLI,
                         Generators.stagger(MILLI, random(), clients("a")));
         List<Started> started = run(bursts, 3_000 * MILLI, MILLI, _ -> Type.OK);
-        // Each burst makes up for at most 20 ms of its rest.
+        // Each burst makes up for at most 20 ms of the pause before it.
         assertThat(started).hasSizeBetween(950, 1300);
         assertThat(started).allMatch(begun -> begun.nanos % (300 * MILLI) < 100 * MILLI);
     }

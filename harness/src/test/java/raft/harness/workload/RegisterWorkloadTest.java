@@ -63,7 +63,7 @@ final class RegisterWorkloadTest {
      * There are no completions, so no value was seen, and the other compare-and-sets expect nil.
      */
     @Test
-    void someCompareAndSetsExpectWhatIsHardlyThere() {
+    void someCompareAndSetsExpectAnUnlikelyValue() {
         List<Value> expected =
                 draw(new RegisterWorkload(1, 10, RegisterWorkload.Options.atRate(200)), 5_000)
                         .stream()

@@ -68,7 +68,7 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void sameSeedGivesTheSameOperationsAndAnotherOneOthers(String name) {
+    void seedDeterminesTheOperations(String name) {
         Workloads.Spec spec = Workloads.parse(name);
         List<Operation> drawn = draw(spec.make(3, 10, 200), 500);
         assertThat(draw(spec.make(3, 10, 200), 500)).isEqualTo(drawn);
@@ -101,7 +101,7 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void keysAreReplacedSoThatNoHistoryOfOneGetsLong(String name) {
+    void keysAreReplacedToKeepTheirHistoriesShort(String name) {
         Workload workload = Workloads.parse(name + ":keys=2,per-key=20").make(1, 10, 200);
         Map<Value, Long> counts =
                 draw(workload, 1000).stream()
@@ -124,7 +124,7 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void burstsRestHalfOfTheTimeAndKeepTheRate(String name) {
+    void burstsPauseHalfOfTheTimeAndKeepTheRate(String name) {
         Workload workload = Workloads.parse(name + ":burst=200").make(1, 10, 100);
         long now = 0;
         int started = 0;
@@ -137,12 +137,12 @@ class WorkloadsTest {
                 case Workload.Next.WaitUntil(long nanos) -> now = nanos;
             }
         }
-        // Each burst makes up for at most 20 ms of its rest.
+        // Each burst makes up for at most 20 ms of the pause before it.
         assertThat(started).isBetween(1900, 2400);
     }
 
     @Test
-    void lockIsGivenBackByWhoeverHoldsItAndLeftAloneOnceItsHolderIsGone() {
+    void holderReleasesItsLockAndAnUncertainReleaseRetiresTheKey() {
         Workload workload = Workloads.parse("lock:keys=1").make(1, 2, 1000);
         Operation acquire = onlyBy(workload, 0);
         assertThat(acquire.f()).isEqualTo("acquire");
@@ -156,7 +156,7 @@ class WorkloadsTest {
     }
 
     @Test
-    void nowAndThenSomebodyElseTriesToGiveALockBack() {
+    void anotherProcessSometimesTriesToReleaseALock() {
         Workload workload = Workloads.parse("lock:keys=1").make(1, 2, 1000);
         Operation acquire = onlyBy(workload, 0);
         workload.completed(event(0, Type.OK, acquire, Value.of(7)));
@@ -171,7 +171,7 @@ class WorkloadsTest {
     }
 
     @Test
-    void nowAndThenALockIsGivenBackByTheTokenOfAnEarlierTime() {
+    void releaseSometimesUsesAnOldToken() {
         Workload workload = Workloads.parse("lock:keys=1").make(1, 2, 1000);
         Operation acquire = onlyBy(workload, 0);
         workload.completed(event(0, Type.OK, acquire, Value.of(7)));

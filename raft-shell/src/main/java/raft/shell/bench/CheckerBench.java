@@ -180,7 +180,7 @@ public final class CheckerBench implements Callable<Integer> {
         return 0;
     }
 
-    /** A part without its input is skipped, unless the user asked for it. */
+    /** Fails if the user asked for a part but did not give its input. */
     private void requireInput(String part, String option, @Nullable Path input) {
         boolean chosen = spec.commandLine().getParseResult().hasMatchedOption("--part");
         if (chosen && parts.contains(part) && input == null) {
@@ -307,7 +307,7 @@ public final class CheckerBench implements Callable<Integer> {
         double share = micros * LIVE_RATE / 1e6;
         out.printf(
                 Locale.ROOT,
-                "live, 10 x %d, %.0f %% crashed: %.2f us an operation, %.2f %% of a core at %d/s"
+                "live, 10 x %d, %.0f %% crashed: %.2f us per operation, %.2f %% of a core at %d/s"
                         + " (aim 20 %%), %d operations behind = %.3f s (aim 1 s)%n",
                 count,
                 crashShare * 100,
@@ -371,8 +371,7 @@ public final class CheckerBench implements Callable<Integer> {
                         .include(WarmChecks.class.getName() + "." + benchmark + "$")
                         .param("folder", folder.toAbsolutePath().toString())
                         .param("file", file)
-                        // Single files are short, so they are checked in this JVM instead of a new
-                        // one each.
+                        // One file takes too little time to justify a new JVM.
                         .forks(all ? 1 : 0)
                         .warmupIterations(all ? (quick ? 2 : 5) : 1)
                         .warmupTime(TimeValue.milliseconds(all ? 1000 : 50))

@@ -105,7 +105,7 @@ public final class HistoryBench implements Callable<Integer> {
                 } else {
                     out.printf(
                             Locale.ROOT,
-                            "%-18s %7.0f ms beyond the start, the first time %.0f ms%n",
+                            "%-18s %7.0f ms after Java has started, the first time %.0f ms%n",
                             command.getKey(),
                             median - start,
                             first - start);

@@ -125,7 +125,8 @@ public final class LoadGenerator {
             target.execute(0, () -> all.forEach(Client::ask));
             boolean ended = running.await(millis + GRACE_MILLIS, TimeUnit.MILLISECONDS);
             if (!ended) {
-                throw new IOException("operations hang for " + GRACE_MILLIS + " ms");
+                throw new IOException(
+                        "operations were still pending after" + " " + GRACE_MILLIS + " ms");
             }
             ByteBuffer packed = ByteBuffer.allocate(latencies.getNeededByteBufferCapacity());
             latencies.encodeIntoCompressedByteBuffer(packed);

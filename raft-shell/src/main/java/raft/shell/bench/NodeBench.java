@@ -108,7 +108,7 @@ public final class NodeBench implements Callable<Integer> {
     @Option(
             names = "--kills",
             paramLabel = "N",
-            description = "leaders to kill for elections (default: 100)")
+            description = "number of leaders to kill in the part elections (default: 100)")
     private int kills = 100;
 
     @Option(
@@ -214,7 +214,7 @@ public final class NodeBench implements Callable<Integer> {
                     Cell other = new Cell(clientCount);
                     int shared = shared(clientCount);
                     // The first round of each store does not count: with another number of clients,
-                    // Java compiles the code again, on the same processors.
+                    // the JIT compiles code again and takes processor time from the stores.
                     for (int i = -1; i < roundCount; i++) {
                         Load.Result own = raft.run(write, clientCount, shared, roundMillis);
                         Load.Result foreign =
@@ -343,7 +343,7 @@ public final class NodeBench implements Callable<Integer> {
                 }
                 millis[i] = (System.nanoTime() - start) / 1e6;
                 if (next == leader) {
-                    throw new IllegalStateException("a dead node leads");
+                    throw new IllegalStateException("the killed node is still the leader");
                 }
                 ours.start(leader);
             }
@@ -395,7 +395,7 @@ public final class NodeBench implements Callable<Integer> {
                 load.fill(0, keyCount, keyCount, 256, shared(256), LoadGenerator.VALUE_BYTES);
         long bytes = Processes.residentBytes(cluster.process(cluster.leader()));
         say(
-                "%,d keys of 256 bytes: %s's leader has %,d MiB resident (written at %,.0f/s)",
+                "%,d keys of 256 bytes, %s: the leader has %,d MiB resident (written at %,.0f/s)",
                 keyCount, name, bytes >> 20, filled.perSecond());
         return bytes;
     }

@@ -28,7 +28,7 @@ import java.util.SplittableRandom;
 
 /**
  * Checks the same generated histories with our checker and with Porcupine, which needs Go and a
- * checkout of its source. Both are warm, and both get the same time.
+ * checkout of its source. Both are warm, and both have the same timeout.
  */
 final class PorcupineBench {
     private static final List<String> MODELS =
@@ -253,9 +253,9 @@ final class PorcupineBench {
     }
 
     /**
-     * Returns a history with keys to which 14 clients append at the same time, round after round. A
-     * get shows that the last client always came first. On one more key, a get returns an old
-     * value.
+     * Returns a history with keys that are hard to check, and one more key with an obvious stale
+     * read. On each hard key, 14 clients append concurrently in each round, and the appends take
+     * effect in reverse order.
      */
     private static History keys(int wideCount, int rounds) {
         List<HistoryEvent> events = new ArrayList<>();

@@ -84,7 +84,6 @@ final class RaftCluster implements BenchCluster {
         Processes.kill(processes[member]);
     }
 
-    /** Returns a member's own status. */
     JsonNode status(int member) throws IOException, InterruptedException {
         HttpRequest request =
                 HttpRequest.newBuilder(

@@ -55,7 +55,7 @@ public final class SimBench implements Callable<Integer> {
             double speed = simulatedSecondsPerSecond(code, runs);
             out.printf(
                     Locale.ROOT,
-                    "%s %.0f simulated seconds a second%n",
+                    "%s %.0f simulated seconds per second%n",
                     round < 0 ? "warm-up:" : "round " + (round + 1) + ":",
                     speed);
             out.flush();

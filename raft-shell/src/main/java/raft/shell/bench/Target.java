@@ -10,8 +10,8 @@ interface Target extends AutoCloseable {
     void connect(int count) throws Exception;
 
     /**
-     * Runs {@code work} on the thread that reports the results of this connection. So a closed loop
-     * needs no other thread.
+     * Runs {@code work} on the thread that reports the results of this connection, so that the load
+     * generator needs no locks.
      *
      * @param connection 0 to count - 1
      */

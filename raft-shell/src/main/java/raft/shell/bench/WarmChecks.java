@@ -41,7 +41,7 @@ public class WarmChecks {
 
     private final List<History> histories = new ArrayList<>();
 
-    /** Returns the histories of a folder, without empty files: Porcupine's test data has one. */
+    /** Returns the histories of a folder. Skips empty files, as Porcupine's test data has one. */
     static List<Path> files(Path folder) throws IOException {
         return CheckCommand.histories(folder).stream()
                 .filter(path -> path.toFile().length() > 0)

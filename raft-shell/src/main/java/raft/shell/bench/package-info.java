@@ -1,6 +1,6 @@
 /**
- * Benchmarks: our node beside etcd as processes on this machine, the checker, the simulation and
- * the commands on recorded runs.
+ * Benchmarks of our node (compared with etcd), the checker, the simulation and the commands on
+ * recorded runs.
  *
  * <p>Must not know: Docker, Raft's internals. Read first: {@link raft.shell.bench.NodeBench}. Only
  * {@link raft.shell.bench.EtcdTarget} uses gRPC. gRPC is not on the launcher's class path, so the

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class Candidates {
     private Candidates() {}
 
-    /** Known bugs of our own node. */
+    /** Ids of the planted bugs. */
     public static final class Bugs implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {

@@ -36,7 +36,7 @@ public final class HelpText extends Help {
 
     /** A command whose options are shown in groups. */
     public interface Grouped {
-        /** Returns the long names of the options by the heading of their group. */
+        /** Maps the heading of each group to the long names of its options. */
         Map<String, List<String>> groups();
     }
 

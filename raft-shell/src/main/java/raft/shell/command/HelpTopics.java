@@ -49,9 +49,9 @@ public final class HelpTopics {
                         "  keys=N       number of keys in use at the same time",
                         "  per-key=N    requests per key before a new one replaces it",
                         "  reads=N      percentage of reads",
-                        "  hot=N        percentage of requests for one single key",
+                        "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",
-                        "  sessions=off (retries) let nodes execute a repeated request twice"));
+                        "  sessions=off in 'retries': let nodes execute a repeated request twice"));
         return lines;
     }
 
@@ -71,7 +71,7 @@ public final class HelpTopics {
         }
         lines.add("  'all' stands for all families, 'none' for no faults.");
         lines.add("  * only if you name it; its family does not include it");
-        lines.add("  + a recipe: faults in an order that found published bugs (only in tests)");
+        lines.add("  + a recipe: a sequence of faults that found published bugs (only in tests)");
         return lines;
     }
 

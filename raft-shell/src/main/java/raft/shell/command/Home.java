@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The folder of this lab, as the launcher names it, and important files in it. It is a clone of the
- * source code or an unpacked release, which has the same folders.
+ * Locates the lab's folder and important files in it. The folder is a clone of the source code or
+ * an unpacked release; both have the same layout.
  */
 public final class Home {
     public static final String VERSION = "0.1.0";
@@ -49,8 +49,8 @@ public final class Home {
     }
 
     /**
-     * Returns the current commit, with a "+" if files were changed, or "unknown". A release has its
-     * version instead.
+     * Returns the current commit, with a "+" if files were changed, or "unknown". In a release,
+     * returns the version.
      */
     public static String commit() {
         if (isRelease()) {

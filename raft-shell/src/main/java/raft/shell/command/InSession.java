@@ -2,7 +2,7 @@ package raft.shell.command;
 
 import raft.shell.live.Session;
 
-/** A command that is told the session it runs in, before it runs. */
+/** A command that receives its session before it runs. */
 public interface InSession {
     void enter(Session session);
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Creates the command line for another process of this software, with the same Java and class path.
+ * Creates the command line for another process of the lab, with the same Java and class path.
  *
  * <p>The new process stops, as after SIGTERM, when the process that started it is gone. Otherwise
  * {@code kill -9} of a nightly run would leave its current test and its containers running.

@@ -70,7 +70,7 @@ public final class ProgressLine implements Checker.Progress, AutoCloseable {
     /**
      * Shows a line at once.
      *
-     * @param width columns of the terminal; a longer line is cut there, but not in a file
+     * @param width columns of the terminal; longer lines are cut, but only on a terminal
      */
     public synchronized void show(String line, int width) {
         print(terminal && line.length() >= width ? line.substring(0, width - 2) + "…" : line);

@@ -12,7 +12,8 @@ public final class SecondsOption implements ITypeConverter<Integer> {
         Duration duration = new DurationOption().convert(text);
         long seconds = duration.toSeconds();
         if (!duration.equals(Duration.ofSeconds(seconds)) || seconds > Integer.MAX_VALUE) {
-            throw new TypeConversionException("'" + text + "' is not whole seconds; write 60s");
+            throw new TypeConversionException(
+                    "'" + text + "' is not a whole number of seconds;" + " write 60s");
         }
         return (int) seconds;
     }

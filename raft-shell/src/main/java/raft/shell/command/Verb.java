@@ -128,7 +128,7 @@ public abstract class Verb implements Callable<Integer>, InSession {
 
     /**
      * Returns the leader. During an election, or if a node answers late, this waits for a moment. A
-     * simulated cluster does not wait, because its time belongs to the user.
+     * simulated cluster does not wait, because only the user may advance its time.
      */
     protected final String leader() throws InterruptedException {
         LiveCluster up = cluster();

@@ -37,14 +37,16 @@ import java.util.stream.Collectors;
         mixinStandardHelpOptions = true,
         header = "Read, write and administer a running cluster of the lab's nodes",
         description = {
-            "Send one request to a running cluster. The client finds the leader and repeats the"
-                    + " request until the answer is certain. A write takes effect only once."
+            "Send one request to a running cluster. The client finds the leader and retries until"
+                    + " the outcome is certain or the time is up. A write takes effect at most"
+                    + " once."
         },
         footer = {
             "Requests:",
             "  get KEY, put KEY VALUE, cas KEY OLD NEW, delete KEY, append KEY ELEMENT,",
             "  increment KEY DELTA, list [PREFIX], members, add-learner ID HOST:PORT,",
-            "  promote ID, remove ID, transfer [ID]; to the first endpoint: snapshot, elect",
+            "  promote ID, remove ID, transfer [ID]",
+            "  snapshot, elect: sent to the first endpoint, not to the leader",
             "Examples:",
             "  ./raft client --endpoints n1=10.0.0.1:7101 put color red",
             "  ./raft client --endpoints n1=10.0.0.1:7101,n2=10.0.0.2:7101 transfer n2"
@@ -80,13 +82,14 @@ public final class ClientCommand implements Callable<Integer> {
             required = true,
             split = ",",
             paramLabel = "ID=HOST:PORT",
-            description = "where nodes listen for clients, with commas; one is enough for reads")
+            description =
+                    "the nodes' client addresses, separated by commas; one is enough for reads")
     private List<String> endpoints = List.of();
 
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            description = "longest wait for the answer, with all attempts (default: 10s)",
+            description = "longest wait for the answer, including retries (default: 10s)",
             converter = DurationOption.class)
     private java.time.Duration timeout = java.time.Duration.ofSeconds(10);
 
@@ -139,7 +142,7 @@ public final class ClientCommand implements Callable<Integer> {
             }
             int port = Integer.parseInt(node.substring(colon + 1));
             if (port < 1 || port > 65_535) {
-                throw bad("invalid port " + port + "; the highest is 65535");
+                throw bad("invalid port " + port + "; write 1 to 65535");
             }
             addresses.put(
                     node.substring(0, equals).strip(),
@@ -203,7 +206,8 @@ public final class ClientCommand implements Callable<Integer> {
 
     private String word(int index, int count) {
         if (words.size() != count) {
-            throw bad(words.getFirst() + " needs " + (count - 1) + " arguments; see --help");
+            String needed = count == 2 ? "1 argument" : (count - 1) + " arguments";
+            throw bad(words.getFirst() + " needs " + needed + "; see --help");
         }
         return words.get(index);
     }

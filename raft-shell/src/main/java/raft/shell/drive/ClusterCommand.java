@@ -46,7 +46,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** Starting, joining and stopping the session's cluster. */
+/** Verbs that start, join and stop the session's cluster. */
 public final class ClusterCommand {
     private ClusterCommand() {}
 
@@ -55,9 +55,8 @@ public final class ClusterCommand {
             description = "Start a cluster. It replaces the one that is up.",
             footer = {
                 "",
-                "At the prompt, the time of a simulated cluster passes as you type; see 'speed'. In"
-                    + " scripts it stands still between commands, so that a script always gives the"
-                    + " same answers.",
+                "At the prompt, simulated time keeps running; see 'speed'. In scripts, it stands"
+                        + " still between commands, so a seed always gives the same output.",
                 "",
                 "Examples:",
                 "  up                            5 nodes, in Docker if it is running",
@@ -127,8 +126,8 @@ public final class ClusterCommand {
                 names = "--lease",
                 paramLabel = "PERCENT",
                 description =
-                        "leaders answer reads from a lease that tolerates clocks drifting apart by"
-                                + " so much (default: no leases)")
+                        "allow lease reads, and tolerate this much clock drift (default: no"
+                                + " leases)")
         @Nullable Integer leasePercent;
 
         @Option(
@@ -136,8 +135,7 @@ public final class ClusterCommand {
                 paramLabel = "DURATION",
                 converter = DurationOption.class,
                 description =
-                        "followers start an election after one to two times this long without a"
-                                + " leader (default: 500ms)")
+                        "shortest election timeout; the longest is twice as long (default: 500ms)")
         @Nullable Duration electionTimeout;
 
         @Mixin ProgramOptions programs = new ProgramOptions();
@@ -164,7 +162,7 @@ public final class ClusterCommand {
             }
             if (image != null && (bug != null || kind.equals("sim"))) {
                 throw new UsageException(
-                        "--image needs Docker and your own node; leave out --bug and 'sim'");
+                        "--image runs your own node in Docker; leave out --bug and 'sim'");
             }
             if (programs.isGiven()
                     && (image != null
@@ -251,7 +249,7 @@ public final class ClusterCommand {
             return elected || programs.isGiven() ? 0 : 2;
         }
 
-        /** Starts the user's program. If it follows virtual time, the user can go back in time. */
+        /** Starts the user's program. If it supports virtual time, the user can go back in time. */
         private LiveCluster programs(List<String> names, long chosen, Session.Origin origin)
                 throws IOException, InterruptedException {
             programs.find(List.of());
@@ -405,7 +403,7 @@ public final class ClusterCommand {
                 : leader.node() + " is leader in term " + leader.term();
     }
 
-    /** Returns the planted bug with this id, or null for no id. */
+    /** Returns the planted bug with this id, or null if the id is null. */
     public static @Nullable PlantedBug bug(@Nullable String id) {
         if (id == null) {
             return null;
@@ -427,7 +425,7 @@ public final class ClusterCommand {
 
     @Command(
             name = "down",
-            description = "Stop the cluster. Its recorded run stays.",
+            description = "Stop the cluster. Its recorded run is kept.",
             footer = {"", "Example:  down"})
     public static final class Down extends Verb {
         @Override
@@ -448,9 +446,8 @@ public final class ClusterCommand {
             description = "Join a cluster of another shell or test, or list these clusters.",
             footer = {
                 "",
-                "You can read, write and look. Only the shell or test that started the cluster can"
-                        + " inject faults,"
-                        + " because it must heal them.",
+                "You can read, write and inspect the nodes. Only the shell or test that started the"
+                        + " cluster can inject faults, because it must heal them.",
                 "",
                 "Examples:",
                 "  attach               list all clusters in Docker on this machine",

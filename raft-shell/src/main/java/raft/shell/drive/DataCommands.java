@@ -50,8 +50,8 @@ public final class DataCommands {
                 names = "--client",
                 paramLabel = "N",
                 description =
-                        "your client's number, 0 to 99; a lock belongs to one client (default: the"
-                                + " first free one)")
+                        "send as this client, 0 to 99; matters for locks (default: the first idle"
+                                + " client)")
         @Nullable Integer client;
 
         abstract String f();
@@ -102,14 +102,14 @@ public final class DataCommands {
             return timeout.minusNanos(now(up) - startNanos);
         }
 
-        /** Whether no leader received the request, so it can be sent again. */
+        /** Returns whether the request reached no leader, so that it is safe to send again. */
         private static boolean lacksLeader(Completion.Operation ended) {
             return ended.type() == Type.FAIL
                     && ended.error() != null
                     && Set.of("refused: not-leader", "not-connected").contains(ended.error());
         }
 
-        /** Waits for a leader that is not this one, or not in the same term. */
+        /** Waits for a leader whose name or term differs from {@code former}. */
         private boolean awaitOther(@Nullable NodeStatus former, LiveCluster up, long startNanos)
                 throws InterruptedException {
             Duration left = left(up, startNanos);
@@ -238,8 +238,8 @@ public final class DataCommands {
             footer = {
                 "",
                 "A linearizable read asks a majority. With 'lease', the leader answers alone as"
-                        + " long as its lease lasts, see 'up --lease'. With 'stale', the asked node"
-                        + " answers from its own state.",
+                        + " long as its lease lasts, see 'up --lease'. With 'stale', any node"
+                        + " answers from its own state, which may be old.",
                 "",
                 "Examples:",
                 "  get",

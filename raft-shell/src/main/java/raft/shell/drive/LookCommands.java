@@ -68,7 +68,7 @@ public final class LookCommands {
 
     @Command(
             name = "log",
-            description = "Show the nodes' Raft logs side by side, or one log in full.",
+            description = "Show the nodes' Raft logs side by side, or one log in detail.",
             footer = {
                 "",
                 "Each cell is an entry's term; * marks entries that the node knows to be committed;"
@@ -79,10 +79,10 @@ public final class LookCommands {
                 "  log                     the newest 15 entries of all nodes",
                 "  log --since 1 --count 40",
                 "  log n1 n3               compare two nodes",
-                "  log n1                  one log in full"
+                "  log n1                  one log in detail"
             })
     public static final class Log extends Verb {
-        /** Committed entries to read before the oldest commit index, as context. */
+        /** Number of entries to read before the lowest commit index, as context. */
         private static final int CONTEXT = 50;
 
         @Parameters(
@@ -94,7 +94,7 @@ public final class LookCommands {
         @Option(
                 names = "--since",
                 paramLabel = "INDEX",
-                description = "first index (default: the newest entries)")
+                description = "first index to show (default: show the newest entries)")
         @Nullable Long since;
 
         @Option(
@@ -245,7 +245,8 @@ public final class LookCommands {
                 index = "0",
                 paramLabel = "WHAT",
                 description =
-                        "a duration, or leader, no-leader, term>=3, n2.commit>=10, n1.role==leader")
+                        "a duration, or a condition such as leader, no-leader, term>=3,"
+                                + " n2.commit>=10, n1.role==leader")
         String what = "";
 
         @Option(
@@ -323,7 +324,8 @@ public final class LookCommands {
                 names = "--topics",
                 paramLabel = "TOPIC",
                 split = ",",
-                description = "only these, separated by commas (default: all but log and leader)")
+                description =
+                        "only these topics, separated by commas (default: all but log and leader)")
         List<String> topics = List.of();
 
         @Option(names = "--node", paramLabel = "NODE", description = "only these nodes")
@@ -369,7 +371,7 @@ public final class LookCommands {
             return 0;
         }
 
-        /** Returns the changes after {@code last}, which it updates. */
+        /** Returns the changes after {@code last}, and updates {@code last}. */
         private List<Transition> fresh(Map<String, Transition> last, List<String> wanted)
                 throws InterruptedException {
             List<Transition> all = cluster().transitions(last);

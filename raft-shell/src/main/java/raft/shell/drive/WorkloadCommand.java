@@ -48,14 +48,14 @@ public final class WorkloadCommand extends Verb {
             names = "--rate",
             paramLabel = "HZ",
             defaultValue = "100",
-            description = "requests per second, all clients (default: 100)")
+            description = "total requests per second (default: 100)")
     double rate;
 
     @Option(
             names = "--concurrency",
             paramLabel = "N",
             defaultValue = "10",
-            description = "clients (default: 10)")
+            description = "number of clients (default: 10)")
     int concurrency;
 
     @Option(

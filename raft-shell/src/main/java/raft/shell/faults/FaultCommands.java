@@ -50,7 +50,7 @@ public final class FaultCommands {
                 "Examples:",
                 "  heal                 all faults",
                 "  heal 3               fault 3 in the list of 'faults'",
-                "  heal n2              all faults of n2",
+                "  heal n2              all faults that involve n2",
                 "  heal partition       all partitions"
             })
     public static final class Heal extends FaultCommand {

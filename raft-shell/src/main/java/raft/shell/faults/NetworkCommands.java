@@ -24,9 +24,9 @@ public final class NetworkCommands {
             description = "Cut the network between nodes.",
             footer = {
                 "",
-                "Commas join nodes, spaces separate sides. One side alone is cut off from all other"
-                        + " nodes. Nodes"
-                        + " that you leave out still reach everyone.",
+                "Commas join nodes, spaces separate sides. If you name one side, it is cut off from"
+                        + " all other nodes. If you name several, the other nodes keep all their"
+                        + " links.",
                 "",
                 "Examples:",
                 "  partition leader              the leader alone",
@@ -125,7 +125,7 @@ public final class NetworkCommands {
         @Parameters(
                 index = "1",
                 paramLabel = "AMOUNT",
-                description = "share of packets, delay, or kbit/s")
+                description = "a percentage of packets, a delay, or kbit/s")
         String amount = "";
 
         @Option(

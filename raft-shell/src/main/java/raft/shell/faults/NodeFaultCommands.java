@@ -40,7 +40,7 @@ public final class NodeFaultCommands {
 
     @Command(
             name = "kill",
-            description = "Kill nodes with SIGKILL. Their disks stay.",
+            description = "Kill nodes with SIGKILL. Their data is kept.",
             footer = {"", "Examples:", "  kill n3", "  kill leader", "  kill n1,n2"})
     public static final class Kill extends OnEach {
         @Override
@@ -51,7 +51,8 @@ public final class NodeFaultCommands {
 
     @Command(
             name = "stop",
-            description = "Stop nodes with SIGTERM, so that they can shut down. Their disks stay.",
+            description =
+                    "Stop nodes with SIGTERM, so that they can shut down. Their data is kept.",
             footer = {"", "Examples:", "  stop n3", "  start n3"})
     public static final class Stop extends OnEach {
         @Override
@@ -92,7 +93,7 @@ public final class NodeFaultCommands {
                     throw new UsageException(
                             "you did not kill, stop or pause "
                                     + node
-                                    + "; 'status' shows if it runs");
+                                    + "; 'status' shows whether it is running");
                 }
                 ofNode.stream().filter(fault -> !faults.contains(fault)).forEach(faults::add);
             }
@@ -111,7 +112,7 @@ public final class NodeFaultCommands {
 
     @Command(
             name = "clock",
-            description = "Break a node's clock: set it wrong, change its speed, or both.",
+            description = "Break a node's clock: shift it, change its speed, or both.",
             footer = {
                 "",
                 "Only the node's own clock changes, never the machine's. In Docker, a change of"
@@ -216,7 +217,7 @@ public final class NodeFaultCommands {
             footer = {
                 "",
                 "  full             no space is left",
-                "  slow [MS]        every sync takes longer (default: 100)",
+                "  slow [MS]        every sync takes MS ms longer (default: 100)",
                 "  errors           every write and sync fails",
                 "  sync-fails-once  one sync fails, and its data is lost",
                 "  power            power loss: unsynced data is lost",
@@ -250,14 +251,14 @@ public final class NodeFaultCommands {
         @Parameters(
                 index = "1",
                 paramLabel = "DISK-FAULT",
-                description = "a fault of the list below")
+                description = "a fault from the list below")
         String how = "";
 
         @Parameters(
                 index = "2",
                 arity = "0..1",
                 paramLabel = "NUMBER",
-                description = "MS or BYTES of the list below")
+                description = "MS for slow, or BYTES for log-end")
         @Nullable Integer number;
 
         @Override

@@ -86,7 +86,7 @@ public final class OperatorCommands {
 
     @Command(
             name = "members",
-            description = "Show the voters that each node knows, or change them.",
+            description = "Show each node's view of the voters, or change the voters.",
             footer = {
                 "",
                 "A new node first joins as a learner. A removed node keeps running; only 'members"
@@ -103,7 +103,7 @@ public final class OperatorCommands {
                 index = "0",
                 arity = "0..1",
                 paramLabel = "add|remove|replace",
-                description = "the change (default: only show)")
+                description = "the change to make (default: show the members)")
         @Nullable String change;
 
         @Parameters(

@@ -109,9 +109,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             description = "memory for the search (default: 1g)")
     private long memoryBytes;
 
-    @Option(
-            names = "--show-order",
-            description = "if valid, print an order that explains the history")
+    @Option(names = "--show-order", description = "if the history is valid, print a linearization")
     private boolean showOrder;
 
     @Option(
@@ -121,7 +119,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             description = "format of the result (default: text)")
     private OutputForm output = OutputForm.TEXT;
 
-    /** Whether the history is the one that this shell still records. */
+    /** Whether this shell is still recording the checked history. */
     private boolean soFar;
 
     @Override
@@ -230,8 +228,8 @@ public final class CheckCommand implements Callable<Integer>, InSession {
     }
 
     /**
-     * Returns the history of a run's folder, otherwise all histories below the folder, or the
-     * folder itself if it has none.
+     * Returns the history files at a path. A run's folder has one; any other folder is searched
+     * recursively. Returns the path itself if it is a file or contains no history.
      */
     public static List<Path> histories(Path given) {
         if (!Files.isDirectory(given)) {

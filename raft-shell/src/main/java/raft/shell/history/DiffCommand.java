@@ -27,7 +27,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "diff",
         mixinStandardHelpOptions = true,
-        description = "Compare two runs: parameters, numbers, first different event",
+        description = "Compare two runs: parameters, statistics, first differing event",
         footer = {"Example: raft history diff latest register/20261124"})
 final class DiffCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "RUN", description = "a recorded run")

@@ -29,7 +29,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "export",
         mixinStandardHelpOptions = true,
-        description = "Write a history, or the events that match, for other tools",
+        description = "Export a history, or part of it, for other tools",
         footer = {
             "Formats:",
             "  jsonl       this lab's own format",
@@ -64,7 +64,11 @@ final class ExportCommand implements Callable<Integer> {
 
     @Mixin private FilterOptions filter = new FilterOptions();
 
-    @Option(names = "--format", required = true, paramLabel = "FORMAT", description = "see below")
+    @Option(
+            names = "--format",
+            required = true,
+            paramLabel = "FORMAT",
+            description = "one of the formats below")
     private Format format = Format.JSONL;
 
     @Option(

@@ -97,7 +97,7 @@ public final class Histories implements InSession {
     /**
      * Returns the run's folder or the history file that the user names.
      *
-     * <p>In a shell with a cluster, "latest" is the shell's own record, not a newer run of another
+     * <p>In a shell with a cluster, "latest" is the shell's own run, not a newer run of another
      * process.
      *
      * @throws ParameterException if none matches, or more than one
@@ -115,7 +115,7 @@ public final class Histories implements InSession {
     }
 
     /**
-     * Returns the nodes' log lines in a part of a run; none for a single history file.
+     * Returns the nodes' log lines between two times; none if the word names a history file.
      *
      * @param word names the run
      */

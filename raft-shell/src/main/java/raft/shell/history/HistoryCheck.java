@@ -24,7 +24,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Reads and checks one file, both within one budget. */
+/** Reads and checks one history file. The time budget covers both steps. */
 public final class HistoryCheck {
     /** Memory for the events per byte of the unpacked file, roughly. */
     private static final int HEAP_PER_BYTE = 5;
@@ -45,7 +45,7 @@ public final class HistoryCheck {
     private final long startNanos = System.nanoTime();
     private boolean tooLarge;
 
-    /** Ends a parser because the time is up or the history is too large to keep it in memory. */
+    /** Stops the parser if the time is up or the history does not fit into memory. */
     private static final class Stopped extends RuntimeException {
         @Serial private static final long serialVersionUID = 1L;
 
@@ -174,7 +174,7 @@ public final class HistoryCheck {
         return left().isZero();
     }
 
-    /** Returns the rest of the time, at least zero. */
+    /** Returns the remaining time, at least zero. */
     private Duration left() {
         Duration left = budget.time().minusNanos(System.nanoTime() - startNanos);
         return left.isNegative() ? Duration.ZERO : left;
@@ -224,7 +224,7 @@ public final class HistoryCheck {
         }
     }
 
-    /** Passes on the warnings of the first pass only, because the file is read several times. */
+    /** Passes on only the first warning, because the file is read several times. */
     private EventSink onceWarned(EventSink sink, boolean[] warned) {
         return new EventSink() {
             @Override

@@ -65,7 +65,7 @@ final class ImportCommand implements Callable<Integer> {
             names = "--name",
             defaultValue = "imported",
             paramLabel = "TEXT",
-            description = "folder for the run (default: imported)")
+            description = "subfolder of the store for the run (default: imported)")
     private String name = "imported";
 
     @Option(

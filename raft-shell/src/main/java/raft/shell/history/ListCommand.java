@@ -73,7 +73,7 @@ public final class ListCommand implements Callable<Integer> {
     @Option(
             names = "--search",
             paramLabel = "TEXT",
-            description = "only runs with this text in any column")
+            description = "only runs whose name or summary contains this text")
     private @Nullable String search;
 
     @Option(

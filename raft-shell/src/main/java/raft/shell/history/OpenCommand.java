@@ -36,7 +36,7 @@ final class OpenCommand implements Callable<Integer> {
             names = "--since",
             paramLabel = "DURATION",
             converter = DurationOption.class,
-            description = "only after this time in the run, for very long histories")
+            description = "only after this time in the run; useful for very long runs")
     private Duration since = Duration.ZERO;
 
     @Option(

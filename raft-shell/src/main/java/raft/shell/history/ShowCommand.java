@@ -41,7 +41,7 @@ final class ShowCommand implements Callable<Integer> {
             description = "a recorded run (default: latest)")
     private String run = "latest";
 
-    @Option(names = "--stats", description = "show numbers: outcomes, latencies, errors, faults")
+    @Option(names = "--stats", description = "show statistics: outcomes, latencies, errors, faults")
     private boolean stats;
 
     @Option(names = "--timeline", description = "draw faults and the operations of each client")
@@ -74,7 +74,7 @@ final class ShowCommand implements Callable<Integer> {
     @Option(
             names = "--around",
             paramLabel = "EVENT",
-            description = "only 50 ms before and after this event number")
+            description = "only events within 50 ms of the event with this number")
     private @Nullable Integer around;
 
     @Mixin private Histories histories = new Histories();
@@ -178,7 +178,7 @@ final class ShowCommand implements Callable<Integer> {
                     } else if (history.isOperation(number)) {
                         numbers.add(number);
                     } else if (history.process(number) >= 0 && history.partner(number) >= 0) {
-                        // Only the completion matches, not the invocation.
+                        // A completion matches: list its operation by the invocation.
                         numbers.add(history.partner(number));
                     }
                     return true;
@@ -210,7 +210,7 @@ final class ShowCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns a line that is narrower than in explanations, to leave room for errors. */
+    /** Formats an event more compactly than {@code EventLine}, to leave room for errors. */
     private static String event(HistoryEvent event) {
         boolean faults = event.process() == HistoryEvent.NEMESIS;
         return String.format(

@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * A workload that runs in the background while the user does other things.
  *
  * <p>Its keys have its name as a prefix, for example "queue/3", so that they differ from the user's
- * keys. For the cluster's owner thread.
+ * keys. Only the cluster's owner thread may use it.
  */
 final class Background {
     private final Workload workload;

@@ -149,7 +149,7 @@ public final class LiveCluster implements AutoCloseable {
         return cluster.kind();
     }
 
-    /** Returns all nodes, also those that were added later. */
+    /** Returns all nodes, including those that were added later. */
     public List<String> nodes() {
         return latest.stream().map(NodeStatus::node).toList();
     }
@@ -194,7 +194,7 @@ public final class LiveCluster implements AutoCloseable {
         return typedFrom > 0;
     }
 
-    /** Returns whether the user can go back in time. */
+    /** Returns whether the cluster runs in virtual time, so that the user can go back. */
     public boolean isSimulated() {
         return travel != null;
     }
@@ -346,7 +346,7 @@ public final class LiveCluster implements AutoCloseable {
         return result(answer);
     }
 
-    /** Injects a fault and waits until its effect is proven or cannot be proven. */
+    /** Injects a fault and waits until its effect is proven, or the proof fails. */
     public FaultInForce inject(String typed, String kind, FaultAction action)
             throws InterruptedException {
         CompletableFuture<FaultOutcome> answer = new CompletableFuture<>();
@@ -378,7 +378,7 @@ public final class LiveCluster implements AutoCloseable {
                 });
     }
 
-    /** Heals a fault and waits until its end is proven or cannot be proven. */
+    /** Heals a fault and waits until the fault is proven gone, or the proof fails. */
     public FaultOutcome heal(ActiveFault fault) throws InterruptedException {
         CompletableFuture<FaultOutcome> answer = new CompletableFuture<>();
         enqueue(
@@ -405,9 +405,9 @@ public final class LiveCluster implements AutoCloseable {
     /**
      * Waits until the status of the nodes fulfils a condition.
      *
-     * <p>If time stands still, a simulated cluster stops at the very event that fulfils it.
+     * <p>If time stands still, a simulated cluster stops at exactly the event that fulfils it.
      *
-     * @return false if the time was up before
+     * @return false if the condition did not hold in time
      */
     public boolean await(Predicate<List<NodeStatus>> holds, Duration atMost)
             throws InterruptedException {
@@ -451,49 +451,43 @@ public final class LiveCluster implements AutoCloseable {
 
     /** Sets the simulated seconds per second; 0 stops time. */
     public void setSpeed(double factor) throws InterruptedException {
-        Double set =
-                ask(
-                        ignored -> {
-                            speed = factor;
-                            rebase();
-                            return factor;
-                        });
-        assert set != null;
+        ask(
+                ignored -> {
+                    speed = factor;
+                    rebase();
+                    return factor;
+                });
     }
 
-    /** Starts a workload in the background. Stops the one that runs. */
+    /** Starts a workload in the background. It replaces the running one. */
     public void startWorkload(Workload workload, int concurrency, Duration timeout)
             throws InterruptedException {
-        Boolean started =
-                ask(
-                        owned -> {
-                            workloadCount++;
-                            String number = workloadCount == 1 ? "" : "" + workloadCount;
-                            Background fresh =
-                                    new Background(
-                                            workload,
-                                            concurrency,
-                                            workload.name() + number + "/",
-                                            typedFrom + workloadCount * WORKLOAD_PROCESSES,
-                                            owned.nowNanos(),
-                                            timeout.toNanos());
-                            running = fresh;
-                            tally = fresh.tally();
-                            return true;
-                        });
-        assert started;
+        ask(
+                owned -> {
+                    workloadCount++;
+                    String number = workloadCount == 1 ? "" : "" + workloadCount;
+                    Background fresh =
+                            new Background(
+                                    workload,
+                                    concurrency,
+                                    workload.name() + number + "/",
+                                    typedFrom + workloadCount * WORKLOAD_PROCESSES,
+                                    owned.nowNanos(),
+                                    timeout.toNanos());
+                    running = fresh;
+                    tally = fresh.tally();
+                    return true;
+                });
     }
 
     /** Stops the workload. Its pending operations continue and are recorded. */
     public void stopWorkload() throws InterruptedException {
-        Boolean stopped =
-                ask(
-                        ignored -> {
-                            ending = running;
-                            running = null;
-                            return true;
-                        });
-        assert stopped;
+        ask(
+                ignored -> {
+                    ending = running;
+                    running = null;
+                    return true;
+                });
     }
 
     public boolean isWorkloadRunning() throws InterruptedException {
@@ -561,9 +555,8 @@ public final class LiveCluster implements AutoCloseable {
             }
         }
         if (target > now) {
-            // The listener receives what completes.
-            Completion told = cluster.poll(Math.max(now, Math.min(target, wakeNanos)));
-            assert told == null || awaited.isEmpty() || told != null;
+            // Completions arrive through the listener, so the result is not needed.
+            var _ = cluster.poll(Math.max(now, Math.min(target, wakeNanos)));
         }
         if (speed > 0 || !hurry || cluster.nowNanos() == now) {
             Runnable next = todo.poll(SLICE_NANOS / 2, TimeUnit.NANOSECONDS);
@@ -620,8 +613,8 @@ public final class LiveCluster implements AutoCloseable {
         long process = ended.invocation().process();
         CompletableFuture<Completion.Operation> waiting = awaited.remove(process);
         if (isTyped(process)) {
-            // An operation with an unknown outcome may still take effect, so its process stays
-            // busy.
+            // An operation with an unknown outcome may still take effect, so the client continues
+            // as a new process.
             freeTyped.add(ended.type() == Type.INFO ? process + 1_000_000 : process);
         } else if (event != null) {
             workloadEnded(event);
@@ -639,8 +632,8 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     /**
-     * Returns a free process of a client, or null if it is busy. After an unknown outcome, the
-     * client continues as another process.
+     * Returns a free process of a client, or null if the client is busy. After an unknown outcome,
+     * the client continues as another process.
      */
     private @Nullable Long freeProcess(@Nullable Integer client) {
         Long best = null;
@@ -681,7 +674,7 @@ public final class LiveCluster implements AutoCloseable {
         if (change.injected()) {
             boolean lasts =
                     !(fault.action() instanceof FaultAction.RaftCommand
-                            // A change of the members is meant to stay.
+                            // A membership change is permanent, so it is never healed.
                             || fault.action() instanceof FaultAction.Membership
                             || fault.action() instanceof FaultAction.ClockReset);
             if (lasts && change.outcome().status() != FaultOutcome.Status.SKIPPED) {
@@ -795,7 +788,7 @@ public final class LiveCluster implements AutoCloseable {
         cluster.close();
     }
 
-    /** Records the events of a simulated cluster, also when it repeats its past. */
+    /** Records the events of a simulated cluster, also while it replays its past. */
     private final class Ear implements Travel.Listener {
         @Override
         public void restarted() {

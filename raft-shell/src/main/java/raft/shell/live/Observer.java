@@ -59,8 +59,8 @@ final class Observer {
     }
 
     /**
-     * Reports once that several nodes claim to be leader. In a partition, this lasts until the old
-     * leader notices that it has no majority, which is too short for a user to run 'status'.
+     * Reports once that several nodes claim to be leader. The old leader steps down so soon after a
+     * partition that a user would miss this in 'status'.
      *
      * @param leaders the term of each node that claims to be leader
      */

@@ -37,7 +37,7 @@ public final class Session implements AutoCloseable {
      */
     public record Origin(String command, @Nullable String bug) {}
 
-    /** A moment that the user keeps under a name: all decisions, and the last event. */
+    /** A moment saved by 'branch': all decisions, and the number of the current event. */
     public record Kept(List<Decision> decisions, long event) {
         public Kept {
             decisions = List.copyOf(decisions);
@@ -135,7 +135,7 @@ public final class Session implements AutoCloseable {
         return cluster;
     }
 
-    /** Returns the kept moments of this cluster, by name. */
+    /** Returns the moments saved by 'branch', by name. */
     public Map<String, Kept> branches() {
         return branches;
     }
@@ -147,7 +147,7 @@ public final class Session implements AutoCloseable {
     /**
      * Returns the name if the cluster has such a node.
      *
-     * @throws UsageException if it has not
+     * @throws UsageException if the node does not exist
      */
     public String node(String name) {
         List<String> nodes = cluster().nodes();
@@ -159,9 +159,9 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster and its recording. Stops the cluster that is up.
+     * Starts a cluster and its recording. Stops the previous cluster first.
      *
-     * @param kind "docker" or "sim"
+     * @param kind "docker", "sim" or "bin"
      * @param speed simulated seconds per second
      * @param loaded whether it is a loaded run, which has its own clients
      * @throws IOException if the run's folder cannot be written
@@ -263,7 +263,7 @@ public final class Session implements AutoCloseable {
 
     // ---- Interrupts ----
 
-    /** Sets what Ctrl-C does instead of interrupting the command's thread; null for nothing. */
+    /** Sets the action of Ctrl-C. If it is null, Ctrl-C interrupts the command's thread. */
     public void onInterrupt(@Nullable Runnable action) {
         onInterrupt.set(action);
     }
@@ -278,7 +278,7 @@ public final class Session implements AutoCloseable {
         return false;
     }
 
-    /** Sets how a command can show its output at once; the prompt otherwise may hold it back. */
+    /** Sets the action of {@link #showAtOnce}. Normally, the prompt holds output back. */
     public void onShowAtOnce(Runnable action) {
         showAtOnce = action;
     }

@@ -1,6 +1,9 @@
 package raft.shell.live;
 
-/** A command that cannot work here and now. The message says what to do instead. */
+/**
+ * A command was used wrongly, or cannot run in the current state. The message says what to do
+ * instead.
+ */
 public final class UsageException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

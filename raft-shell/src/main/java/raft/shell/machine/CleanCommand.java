@@ -28,7 +28,7 @@ import java.util.concurrent.Callable;
         header = "Remove leftover containers, networks and volumes",
         description = {
             "Remove containers, networks and volumes of runs that were killed. Running tests,",
-            "recorded runs and everything from other software stay."
+            "recorded runs and everything from other software are kept."
         },
         footer = {"Examples:", "  ./raft clean", "  ./raft clean --images"})
 public final class CleanCommand implements Callable<Integer> {
@@ -65,7 +65,7 @@ public final class CleanCommand implements Callable<Integer> {
         }
         said.addAll(Cleaner.removeCache(ProjectFolder.cache(), images));
         print(said);
-        // What another process still uses is not left over.
+        // Skipping something that another process still uses is not a failure.
         boolean failed = said.stream().anyMatch(line -> line.startsWith("could not "));
         return failed ? ExitStatus.FAILURE : 0;
     }

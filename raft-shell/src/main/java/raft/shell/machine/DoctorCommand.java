@@ -155,8 +155,8 @@ public final class DoctorCommand implements Callable<Integer> {
         lines.add(
                 fit
                         ? "./raft test can run here"
-                        : "./raft test cannot use Docker until this is fixed; a simulation works"
-                                + " without");
+                        : "./raft test cannot use Docker until this is fixed; --cluster sim still"
+                                + " works");
         return lines;
     }
 

@@ -12,8 +12,8 @@ import java.util.function.IntSupplier;
  * The output of the running command, on its way to the terminal.
  *
  * <p>The output is held back until the command ends. If it is longer than the screen, it then opens
- * in a pager. Until then, a line shows how long the command has been running. After one second, or
- * once a command calls {@link #release}, output goes directly to the terminal.
+ * in a pager. While the command runs, a line shows the elapsed time. Output is held for at most one
+ * second. After that, or after {@link #release}, it goes directly to the terminal.
  */
 final class CommandOutput extends Writer {
     private static final long PROGRESS_AFTER_MILLIS = 70;
@@ -76,7 +76,7 @@ final class CommandOutput extends Writer {
         longOutput.accept(text);
     }
 
-    /** Shows all output of the running command at once from now on, and no progress. */
+    /** Stops holding back the output of the running command, and removes the progress line. */
     synchronized void release() throws IOException {
         silentCommand = null;
         eraseProgress();

@@ -25,14 +25,14 @@ import java.util.stream.Stream;
  * Completes commands, options and their values.
  *
  * <p>The values of an argument are its {@code completionCandidates}, files if it is a path, or the
- * names behind its label in the help: NODE, KEY, RUN, …
+ * names registered for its label, such as NODE, KEY or RUN.
  */
 public final class Completions implements Completer {
     private final CommandLine tree;
     private final Map<String, Supplier<List<String>>> byLabel;
 
     /**
-     * @param tree read only
+     * @param tree all commands; they are never executed
      * @param byLabel names by the label of an argument, in capitals
      */
     public Completions(CommandLine tree, Map<String, Supplier<List<String>>> byLabel) {
@@ -71,8 +71,8 @@ public final class Completions implements Completer {
     public record Named(String name, @org.jspecify.annotations.Nullable String words) {}
 
     /**
-     * Returns everything that can follow the words {@code before}. The caller keeps what starts
-     * with {@code begun}.
+     * Returns everything that can follow the words {@code before}. The caller filters the result by
+     * the prefix {@code begun}.
      */
     public List<Named> candidates(List<String> before, String begun) {
         CommandLine command = tree;

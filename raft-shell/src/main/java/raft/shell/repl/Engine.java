@@ -14,7 +14,8 @@ import java.util.function.Function;
  * Runs lines of commands, from the prompt or from a script. Each command ends with an exit status,
  * even if it fails with an exception.
  *
- * <p>The engine itself implements {@code exit}, and {@code try COMMAND}, which allows an error.
+ * <p>The engine itself implements {@code exit}, and {@code try COMMAND}, which ignores an error of
+ * the command.
  */
 public final class Engine {
     private final Function<String, CommandLine> tree;

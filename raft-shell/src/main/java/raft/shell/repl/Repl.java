@@ -42,8 +42,8 @@ import java.util.stream.Collectors;
 /**
  * The prompt: reads a line, runs it, and repeats.
  *
- * <p>Events of the cluster appear above the line that the user types, its status below. Ctrl-C ends
- * the running command or clears the line. Only Ctrl-D and {@code exit} leave the shell.
+ * <p>The cluster's events appear above the input line, and its status below. Ctrl-C ends the
+ * running command or clears the line. Only Ctrl-D and {@code exit} leave the shell.
  */
 public final class Repl {
     private static final long STATUS_EVERY_MILLIS = 250;
@@ -62,7 +62,7 @@ public final class Repl {
     private volatile @Nullable Thread running;
     private volatile boolean ended;
 
-    /** Whether the user pressed Ctrl-C while a command ran, which the terminal has echoed. */
+    /** Whether the user pressed Ctrl-C during a command. The echoed ^C then needs a newline. */
     private volatile boolean interrupted;
 
     /** Receives the output of commands, and events while a command runs. */
@@ -89,7 +89,7 @@ public final class Repl {
     }
 
     /**
-     * Prints news above the first prompt.
+     * Sets lines to print above the first prompt.
      *
      * @param lines may take long, because it runs in the background
      */
@@ -328,8 +328,7 @@ public final class Repl {
     }
 
     private void tick(LineReader reader, Status status) {
-        // The reader itself draws the line between two keys, so that it never mixes with typed
-        // text.
+        // The reader draws the status line between keystrokes, so it never mixes with typed text.
         reader.getWidgets()
                 .put(
                         "raft-status",

@@ -47,7 +47,7 @@ final class ComposeOptions {
     @Option(
             names = "--leader",
             paramLabel = "URL|COMMAND",
-            description = "with --compose: succeeds if the node at {address} leads")
+            description = "with --compose: a check that succeeds if {address} is the leader")
     @Nullable String leader;
 
     private @Nullable ComposedSystem system;

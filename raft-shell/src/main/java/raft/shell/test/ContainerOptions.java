@@ -35,7 +35,7 @@ final class ContainerOptions {
     @Option(
             names = "--log-failure",
             paramLabel = "REGEX",
-            description = "a log line that counts as a violation; repeatable")
+            description = "count matching log lines as violations; repeatable")
     List<Pattern> logFailures = new ArrayList<>();
 
     boolean isGiven() {

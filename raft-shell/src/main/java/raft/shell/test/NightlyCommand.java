@@ -67,7 +67,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
             "  ./raft nightly --budget 8h --on swarm                  all machines of a Swarm"
         })
 public final class NightlyCommand implements Callable<Integer> {
-    /** The part of the budget that {@code --score} uses. */
+    /** {@code --score} uses 1/16 of the budget. */
     private static final int SCORE_SHARE = 16;
 
     @Option(
@@ -75,7 +75,7 @@ public final class NightlyCommand implements Callable<Integer> {
             defaultValue = "8h",
             paramLabel = "DURATION",
             converter = DurationOption.class,
-            description = "time for everything together (default: 8h)")
+            description = "total time for all tests (default: 8h)")
     private Duration budget = Duration.ofHours(8);
 
     @Option(
@@ -98,7 +98,8 @@ public final class NightlyCommand implements Callable<Integer> {
             names = "--cluster",
             split = ",",
             paramLabel = "docker|sim",
-            description = "Docker, simulation or both (default: all that work here)")
+            description =
+                    "Docker, simulation or both (default: all that work here; with --on: sim)")
     private List<ClusterKind> clusters = List.of();
 
     @Option(
@@ -121,7 +122,7 @@ public final class NightlyCommand implements Callable<Integer> {
             names = "--rate",
             defaultValue = "200",
             paramLabel = "N",
-            description = "requests per second, all clients (default: 200)")
+            description = "total requests per second (default: 200)")
     private double rate;
 
     @Option(
@@ -144,13 +145,13 @@ public final class NightlyCommand implements Callable<Integer> {
             paramLabel = "ID",
             completionCandidates = Candidates.Bugs.class,
             description =
-                    "planted bug that the night must find first, or none (default: L1 in Docker, C6"
-                            + " simulated)")
+                    "planted bug that must be found first, to prove that the lab works; or none"
+                            + " (default: L1 in Docker, C6 in the simulation)")
     private String canary = "auto";
 
     @Option(
             names = "--score",
-            description = "also measure how many planted bugs are found, in 1/16 of the budget")
+            description = "also measure how many planted bugs are found; uses 1/16 of the budget")
     private boolean score;
 
     @Option(names = "--fresh", description = "start a new night instead of resuming one")
@@ -160,7 +161,8 @@ public final class NightlyCommand implements Callable<Integer> {
             names = "--keep-nights",
             defaultValue = "30",
             paramLabel = "N",
-            description = "remove the valid runs of older nights (default: 30)")
+            description =
+                    "keep N nights complete, and delete the valid runs of older ones (default: 30)")
     private int keepNights;
 
     @Mixin private ShardOptions shards = new ShardOptions();
@@ -171,7 +173,7 @@ public final class NightlyCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    /** Whether to stop at the first violation, and one was found. */
+    /** Whether {@code --fail-fast} is set and a violation was found. */
     private boolean failed;
 
     private final AtomicBoolean stop = new AtomicBoolean();
@@ -225,8 +227,8 @@ public final class NightlyCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns options that all shards need in addition to the user's. They must use the same seed,
-     * and a simulation needs nothing on their machines.
+     * Returns options that all shards need in addition to the user's. All shards must use the same
+     * seed. They default to the simulation, which needs no Docker engine.
      */
     private List<String> sharedOptions() {
         List<String> more = new ArrayList<>();
@@ -244,7 +246,7 @@ public final class NightlyCommand implements Callable<Integer> {
         return more;
     }
 
-    /** Shows on the terminal what the night does. */
+    /** Shows the progress of the night on the terminal. */
     private final class Screen implements Night.Observer {
         private final ProgressLine line;
 
@@ -342,7 +344,10 @@ public final class NightlyCommand implements Callable<Integer> {
         return found;
     }
 
-    /** Returns a bug that a working harness finds within seconds on this kind of cluster. */
+    /**
+     * Returns the canary for this kind of cluster, if any: a planted bug that a working harness
+     * finds within seconds.
+     */
     private List<NightOptions.Canary> canary(String cluster) {
         if (canary.equals("none")) {
             return List.of();

@@ -75,7 +75,7 @@ public final class ProgramOptions {
         return new ProgramRuns(program(), abilities);
     }
 
-    /** Returns the workload; the default for programs is always registers. */
+    /** Returns the given workload, or "register" by default. */
     public String workload(@Nullable String given) {
         return given == null ? "register" : MaelstromOptions.workload(given);
     }

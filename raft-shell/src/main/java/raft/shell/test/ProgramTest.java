@@ -35,7 +35,7 @@ public final class ProgramTest {
     /** Shortest timeout in real time, as in Maelstrom. */
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
 
-    /** Length of the part that runs twice, to check that a seed repeats the run. */
+    /** Length of a trial run that is done twice, to check that a seed repeats the run. */
     private static final long CHECK_MILLIS = 2_000;
 
     @Mixin ProgramOptions options = new ProgramOptions();
@@ -80,7 +80,7 @@ public final class ProgramTest {
                         + "'; use register, cas-register or echo";
     }
 
-    /** Whether the user wants to know whether the program passes a chapter of the course. */
+    /** Returns whether to check a chapter of the course. */
     boolean checksChapter() {
         return chapter != null && replay == null;
     }
@@ -88,7 +88,7 @@ public final class ProgramTest {
     /**
      * Checks the chapter and all earlier ones. After a failure, {@link #saved} returns its run.
      *
-     * @param out receives what the user reads
+     * @param out receives the lines to print
      * @return the first failure, or null if the program passes
      */
     Course.@Nullable Failure checkChapter(Consumer<String> out)
@@ -159,7 +159,7 @@ public final class ProgramTest {
     /**
      * Starts the cluster.
      *
-     * @param killsAll whether the user asked for faults that end processes
+     * @param killsAll whether to allow kills even if the program keeps its state only in memory
      */
     Cluster start(
             long seed, List<String> nodes, boolean killsAll, Path folder, Consumer<String> progress)
@@ -212,7 +212,7 @@ public final class ProgramTest {
                 : List.of("Repeat its faults, also after a change of the program: " + again);
     }
 
-    /** Returns advice for a valid run, or "" if a search could not run the same program. */
+    /** Returns the advice to search more seeds, or "" if 'sim run' cannot run this program. */
     String searchMore(String workload) {
         return options.abilities().steps() && maelstrom.arguments.isEmpty()
                 ? "One run proves little. Search more: ./raft sim run"

@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 
 /** Options for searches that are too long for one machine. */
 final class ShardOptions {
-    /** These options are for this machine, not for the shards. */
+    /** Options that are not passed on to the shards. */
     private static final Set<String> LOCAL =
             Set.of("--on", "--shards", "--image", "--dry-run", "--store", "--output");
 
@@ -80,7 +80,9 @@ final class ShardOptions {
     @Option(
             names = "--on",
             paramLabel = "swarm|kubernetes|github",
-            description = "run all shards on a Docker Swarm; for the others, see --dry-run")
+            description =
+                    "run all shards on a Docker Swarm; with --dry-run, print a job file for"
+                            + " Kubernetes or GitHub")
     private @Nullable Scheduler on;
 
     @Option(
@@ -148,8 +150,8 @@ final class ShardOptions {
     }
 
     /**
-     * Runs all shards on other machines, unless the user has their results already, and merges
-     * them.
+     * Runs all shards on other machines and merges their results. With {@code --merge}, it only
+     * merges.
      *
      * @param root the folder of all runs
      * @param more options for all shards, in addition to the user's

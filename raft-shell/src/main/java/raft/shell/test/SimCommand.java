@@ -50,7 +50,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
-/** {@code ./raft sim}: many simulated runs, one run again, a smaller one, and the score. */
+/** {@code ./raft sim}: searches, replays and shrinks simulated runs, and measures the score. */
 @Command(
         name = "sim",
         mixinStandardHelpOptions = true,
@@ -147,14 +147,16 @@ public final class SimCommand implements Runnable {
                 paramLabel = "DURATION",
                 converter = SecondsOption.class,
                 defaultValue = "60",
-                description = "how long clients send requests, simulated time (default: 60s)")
+                description = "how long clients send requests, in simulated time (default: 60s)")
         int seconds;
 
         @Option(
                 names = "--bug",
                 paramLabel = "ID",
                 completionCandidates = Candidates.Bugs.class,
-                description = "our node with a planted bug: L1, or a file that describes one")
+                description =
+                        "our node with a planted bug: an id such as L1, or a file that describes a"
+                                + " bug")
         @Nullable String bug;
 
         @Option(
@@ -199,7 +201,7 @@ public final class SimCommand implements Runnable {
     @Command(
             name = "replay",
             mixinStandardHelpOptions = true,
-            description = "Repeat a run, and tell what led to its failure",
+            description = "Repeat a run, and show what led to its failure",
             footer = {"Examples:", "  ./raft sim replay 42", "  ./raft sim replay found.json"})
     static final class Replay implements Callable<Integer> {
         private static final int STORY_LINES = 8;
@@ -435,7 +437,7 @@ public final class SimCommand implements Runnable {
                 "  ./raft sim score --bug C1,L1,mine.json"
             })
     static final class ScoreBugs implements Callable<Integer> {
-        /** Processor time for one bug without a budget. */
+        /** Maximum processor time for one bug. */
         private static final int SECONDS_EACH = 60;
 
         private static final int SHRINK_SECONDS = 3;
@@ -445,14 +447,15 @@ public final class SimCommand implements Runnable {
                 split = ",",
                 paramLabel = "ID",
                 completionCandidates = Candidates.Bugs.class,
-                description = "only these bugs; a file describes one of your own (default: all)")
+                description =
+                        "only these bugs: ids, or files that describe your own (default: all)")
         @Nullable List<String> bugs;
 
         @Option(
                 names = "--count",
                 defaultValue = "1200",
                 paramLabel = "N",
-                description = "seeds per bug at most (default: 1200)")
+                description = "maximum number of seeds per bug (default: 1200)")
         int count;
 
         @Option(
@@ -465,7 +468,7 @@ public final class SimCommand implements Runnable {
 
         @Option(
                 names = "--no-shrink",
-                description = "do not shrink the failing runs, which takes 3 s per bug")
+                description = "do not shrink the failing runs; saves up to 3 s per bug")
         boolean noShrink;
 
         @Option(
@@ -550,7 +553,7 @@ public final class SimCommand implements Runnable {
             return caught == planted && alarms == 0 ? ExitStatus.VALID : ExitStatus.VIOLATION;
         }
 
-        /** Most bugs are found within a second; the others must not use up the budget. */
+        /** Returns the time limit per bug, so that a few hard bugs cannot use up the budget. */
         private int secondsEach() {
             return budget == 0 ? SECONDS_EACH : Math.clamp(budget / 20, 2, SECONDS_EACH);
         }

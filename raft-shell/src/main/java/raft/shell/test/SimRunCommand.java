@@ -41,10 +41,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * {@code ./raft sim run}: searches many seeds for failures and shrinks one failure of each rule.
+ * {@code ./raft sim run}: searches many seeds for failures, and shrinks the first failure of up to
+ * three rules.
  *
- * <p>The exit status is 1 if something failed. It is 2 if a check ended without a verdict, or if so
- * many seeds did not reach every situation that they should reach.
+ * <p>The exit status is 1 if something failed. It is 2 if a check ended without a verdict, a shard
+ * is missing, or a large search never reached some situation.
  */
 @Command(
         name = "run",
@@ -57,7 +58,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
             "  ./raft sim run --count 1000000 --on swarm     all machines of a Docker Swarm"
         })
 final class SimRunCommand implements Callable<Integer> {
-    /** This many seeds of a minute reach every situation many times. */
+    /** With this many one-minute runs, every situation should occur many times. */
     private static final int ENOUGH_SEEDS = 2_000;
 
     private static final int FULL_SECONDS = 60;
@@ -89,7 +90,7 @@ final class SimRunCommand implements Callable<Integer> {
 
     @Option(
             names = "--no-shrink",
-            description = "do not shrink failures, which takes 20 s for each kind")
+            description = "do not shrink failures; saves up to 20 s for each kind of failure")
     boolean noShrink;
 
     @Option(
@@ -97,7 +98,7 @@ final class SimRunCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             converter = SecondsOption.class,
             defaultValue = "60",
-            description = "how long clients send requests, simulated time (default: 60s)")
+            description = "how long clients send requests, in simulated time (default: 60s)")
     int seconds;
 
     @Option(
@@ -111,14 +112,15 @@ final class SimRunCommand implements Callable<Integer> {
             names = "--bug",
             paramLabel = "ID",
             completionCandidates = Candidates.Bugs.class,
-            description = "our node with a planted bug: L1, or a file that describes one")
+            description =
+                    "our node with a planted bug: an id such as L1, or a file that describes a bug")
     @Nullable String bug;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "0",
-            description = "cluster size, with --bin (default: each seed chooses)")
+            description = "with --bin: cluster size (default: each seed chooses)")
     int nodes;
 
     @Option(
@@ -178,7 +180,7 @@ final class SimRunCommand implements Callable<Integer> {
         CampaignFolder folder = CampaignFolder.create(root, firstSeed, Instant.now());
         Campaign.Totals totals = search(code, folder);
         folder.ended(parameters(), totals);
-        // The sum comes first, so that nobody has to wait for the smaller runs.
+        // Print the summary first, because shrinking takes a while.
         int status = sum(folder, totals, List.of());
         shrink(code, folder);
         return shards.ended(folder.path(), status);
@@ -332,7 +334,7 @@ final class SimRunCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns the first seed that broke each rule. Only these failures are shrunk. */
+    /** Returns the seeds to shrink: the first that broke each rule, for up to three rules. */
     private List<Long> firstSeeds() {
         return firstSeedOfRule.values().stream().limit(SHRUNK_MAX).toList();
     }
@@ -381,7 +383,9 @@ final class SimRunCommand implements Callable<Integer> {
                             && seconds >= FULL_SECONDS
                             && !coverage.never().isEmpty();
             if (incomplete) {
-                print("so many seeds should reach every situation, but some never occurred");
+                print(
+                        "some situations never occurred, although this many seeds should reach all"
+                                + " of them");
             }
         }
         if (!missing.isEmpty()) {

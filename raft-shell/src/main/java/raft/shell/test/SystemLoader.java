@@ -28,7 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the system that {@code --system} names: one of the lab, or the driver in a user's jar. */
+/** Finds the system that {@code --system} names: a built-in one, or the driver in a user's jar. */
 public final class SystemLoader {
     /** Our own node, which is not a {@link SystemUnderTest}. */
     static final String OURS = "raft";
@@ -72,8 +72,8 @@ public final class SystemLoader {
     /**
      * Returns the configured system.
      *
-     * @param text {@code NAME[:K=V,…]}; instead of a name, a jar or folder with exactly one driver,
-     *     which is a service of {@link SystemUnderTest}
+     * @param text {@code NAME[:K=V,…]}; instead of a name, a jar or folder with exactly one {@link
+     *     ServiceLoader} provider of {@link SystemUnderTest}
      * @throws IllegalArgumentException with one sentence that says what is wrong
      */
     public static SystemUnderTest load(String text) {

@@ -113,7 +113,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     @Option(
             names = "--against",
             paramLabel = "SYSTEM|IMAGE",
-            description = "repeat the run with this one, and compare both")
+            description = "repeat the run with this system or image, and compare the results")
     @Nullable String against;
 
     @Option(
@@ -182,9 +182,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             names = "--rate",
             defaultValue = "200",
             paramLabel = "N",
-            description =
-                    "requests per second, all clients (default: 200; other stores with faults:"
-                            + " 100)")
+            description = "total requests per second (default: 200; other stores with faults: 100)")
     double rate;
 
     @Option(
@@ -193,13 +191,14 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             paramLabel = "N",
             converter = MaelstromOptions.Concurrency.Reader.class,
             description =
-                    "clients; 2n means two per node (default: 10; other stores with faults: 20)")
+                    "number of clients; 2n means two per node (default: 10; other stores with"
+                            + " faults: 20)")
     MaelstromOptions.Concurrency clients = new MaelstromOptions.Concurrency(10, false);
 
     private int concurrency;
 
-    // Short on purpose: writes hang if their leader is cut off. Only clients that give up early can
-    // write through the new leader while the old one still answers, which is when stale reads show.
+    // Short on purpose: a write hangs if its leader is cut off. To see a stale read, a client must
+    // give up and write through the new leader while the old one still answers reads.
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
@@ -297,7 +296,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         return status;
     }
 
-    /** Repeats a run with another version of the system, and prints both results in one table. */
+    /** Repeats a run with another system or image, and prints both results in one table. */
     private void compare(
             Results first, String other, List<String> members, long chosenSeed, PrintWriter err)
             throws IOException, InterruptedException {
@@ -499,7 +498,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     }
 
     /**
-     * Saves a run without containers, so that it can be repeated.
+     * Saves the scenario of a run that used no containers, so that the run can be repeated.
      *
      * @return the file
      */
@@ -624,9 +623,9 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     }
 
     /**
-     * Without a leader, our node refuses requests at once, but most stores let them time out. Ten
-     * waiting clients would often miss half of the usual rate, and the run would not count as
-     * evidence.
+     * Without a leader, our node refuses requests at once, but most stores let them time out. With
+     * ten blocked clients, the load would often drop below half of the usual rate, and the run
+     * would not count as evidence.
      */
     private void adaptLoadToOtherStores() {
         ParseResult given = spec.commandLine().getParseResult();
@@ -719,7 +718,9 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         require(
                 !time.isZero() && time.compareTo(Duration.ofHours(24)) <= 0,
                 "--time-limit must be more than 0 and at most 24h");
-        require(rate > 0 && rate <= 1_000_000, "--rate must be positive, got " + rate);
+        require(
+                rate > 0 && rate <= 1_000_000,
+                "--rate must be positive and at most 1000000, got" + " " + rate);
         require(
                 concurrency >= 1 && concurrency <= 1000,
                 "--concurrency must be between 1 and 1000, got " + concurrency);

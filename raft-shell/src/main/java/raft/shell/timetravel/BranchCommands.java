@@ -27,19 +27,19 @@ public final class BranchCommands {
 
     @Command(
             name = "branch",
-            description = "Keep this moment under a name, or go back to it.",
+            description = "Give this moment a name, or return to a named moment.",
             footer = {
                 "",
                 "Examples:",
-                "  branch before            keep this moment; if the name exists, go there",
-                "  branch before --again    keep this moment under an existing name",
+                "  branch before            name this moment; if the name exists, go there",
+                "  branch before --again    reuse an existing name for this moment",
                 "  branch                   list all names"
             })
     public static final class Branch extends TravelCommand {
         @Parameters(index = "0", arity = "0..1", paramLabel = "BRANCH", description = "a name")
         @Nullable String name;
 
-        @Option(names = "--again", description = "replace the moment of an existing name")
+        @Option(names = "--again", description = "move an existing name to this moment")
         boolean again;
 
         @Override
@@ -98,8 +98,8 @@ public final class BranchCommands {
             description = "Save the run as a file that repeats it.",
             footer = {
                 "",
-                "A .json file repeats the run exactly. Any other file is a script of your commands,"
-                        + " which you can edit.",
+                "A .json file repeats the run exactly. Any other file is a script that you can"
+                        + " edit. Among your requests, it repeats only 'get' and 'put'.",
                 "",
                 "Examples:",
                 "  save found.json          then: ./raft sim replay found.json",

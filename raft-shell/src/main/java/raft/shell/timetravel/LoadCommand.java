@@ -49,7 +49,7 @@ import java.util.function.Predicate;
 /** {@code load}: opens a simulated run, in which the user can move in time. */
 @Command(
         name = "load",
-        description = "Open a simulated run, to move in it forwards and back.",
+        description = "Open a simulated run, so that you can step forwards and back in it.",
         footer = {
             "",
             "After loading, the run is at its start. A seed gives the same run as './raft sim"
@@ -86,13 +86,13 @@ public final class LoadCommand extends Verb {
             paramLabel = "DURATION",
             defaultValue = "60s",
             converter = DurationOption.class,
-            description = "how long the clients of a seed send requests (default: 60s)")
+            description = "with a seed: how long clients send requests (default: 60s)")
     Duration time = Duration.ofSeconds(60);
 
     @Option(
             names = "--workload",
             paramLabel = "WORKLOAD",
-            description = "what the clients of a seed do (default: the seed picks)")
+            description = "with a seed: what clients do (default: the seed chooses)")
     @Nullable String workload;
 
     @Mixin ProgramOptions programs = new ProgramOptions();
@@ -149,7 +149,7 @@ public final class LoadCommand extends Verb {
                 : program.scenario(seed, 0, time.toMillis(), programs.workload(workload));
     }
 
-    /** Refuses workloads that the model of the whole store cannot check. */
+    /** Rejects workloads that the shell's model, "store", cannot check. */
     private static Scenario checkable(Scenario scenario) {
         if (!isCheckable(scenario)) {
             throw new UsageException(

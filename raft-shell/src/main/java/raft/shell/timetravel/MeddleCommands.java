@@ -117,10 +117,10 @@ public final class MeddleCommands {
         return letter + event.sequence();
     }
 
-    /** Names the message that would arrive next. */
+    /** The argument that selects the next message to arrive. */
     public static final String NEXT = "next";
 
-    /** Names the next message from one node to another. */
+    /** Matches "n1->n3", which selects the next message on that link. */
     private static final Pattern LINK = Pattern.compile("([A-Za-z0-9_.-]+)->([A-Za-z0-9_.-]+)");
 
     private static final Pattern LABEL = Pattern.compile("[a-z]([0-9]{1,12})");
@@ -136,7 +136,7 @@ public final class MeddleCommands {
         /** Returns the change, or null if it does not apply to events of this sort. */
         abstract @Nullable Act act(Occurrence event);
 
-        /** Returns what was done, in one or two words. */
+        /** Describes the change in a few words. */
         abstract String done(Occurrence event);
 
         @Override

@@ -57,8 +57,8 @@ abstract class TravelCommand extends Verb {
     }
 
     /**
-     * Shortens what a node said when it halted. The dump of its state is left out, because 'status'
-     * and 'log' show it better.
+     * Shortens the error message of a halted node. The dump of its state is left out, because
+     * 'status' and 'log' show it better.
      */
     protected static String brief(String finding) {
         int state = finding.indexOf("; role ");
@@ -102,7 +102,7 @@ abstract class TravelCommand extends Verb {
     }
 
     /**
-     * @param words what happened, in words
+     * @param words description of the event
      */
     protected static Map<String, Object> eventObject(Moment moment, String words) {
         Map<String, Object> object = new LinkedHashMap<>();

@@ -49,7 +49,7 @@ public final class TravelCommands {
 
     @Command(
             name = "back",
-            description = "Go back by a number of events, or in time.",
+            description = "Go back by a number of events or by a duration.",
             footer = {"", "Examples:", "  back             one event", "  back 5", "  back 200ms"})
     public static final class Back extends TravelCommand {
         @Parameters(
@@ -90,7 +90,10 @@ public final class TravelCommands {
                 "  goto 1.5s"
             })
     public static final class Goto extends TravelCommand {
-        /** How long the cluster runs on after the last request, because errors show late. */
+        /**
+         * How far 'goto violation' searches past the current time, or past the last decision of a
+         * loaded run if that is later.
+         */
         private static final long AFTER_NANOS = 1_000_000_000;
 
         @Parameters(
@@ -119,14 +122,12 @@ public final class TravelCommands {
         }
 
         private void goToTime(long nanos) throws InterruptedException {
-            boolean moved =
-                    cluster()
-                            .travel(
-                                    travel -> {
-                                        travel.goToTime(nanos);
-                                        return true;
-                                    });
-            assert moved;
+            cluster()
+                    .travel(
+                            travel -> {
+                                travel.goToTime(nanos);
+                                return true;
+                            });
         }
 
         private int violation() throws InterruptedException {

@@ -22,7 +22,7 @@ import java.util.Map;
 /** {@code why [NODE.FIELD]} inside the shell. */
 @Command(
         name = "why",
-        description = "Explain the last violation, or why a node's state is what it is.",
+        description = "Explain a violation, or how a node reached its state.",
         footer = {
             "",
             "Shows the last event that changed the state, then its cause, and so on."
@@ -30,7 +30,7 @@ import java.util.Map;
             "Fields: role, term, votedFor, leader, commit, last, snapshot, members, state.",
             "",
             "Examples:",
-            "  why                 the last violation",
+            "  why                 the violation so far, if any",
             "  why leader          how it became the leader",
             "  why n1.term"
         })
@@ -39,7 +39,7 @@ public final class WhyVerb extends TravelCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "FIELD",
-            description = "a node, or its field (default: explain the last violation)")
+            description = "a node, or a field such as n1.term (default: explain the violation)")
     @Nullable String field;
 
     @Option(

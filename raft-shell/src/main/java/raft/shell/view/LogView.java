@@ -21,8 +21,8 @@ public final class LogView {
     private LogView() {}
 
     /**
-     * Returns the newest entries, at most {@code most}. If two logs differ, it starts with the
-     * entry before the first difference.
+     * Shows the newest {@code most} entries. If two logs differ earlier, it starts just before the
+     * first difference instead.
      */
     public static List<String> lines(List<LogWindow> logs, int most, int width, Paint paint) {
         SortedSet<Long> indices = new TreeSet<>();

@@ -45,7 +45,7 @@ public final class Table {
         return cell(text, UnaryOperator.identity());
     }
 
-    /** Returns the lines. Only a single column may be wider than {@code width}. */
+    /** Returns the lines. They exceed {@code width} only if the last remaining column does. */
     public List<String> lines(int width, Paint paint) {
         List<Integer> shown = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {

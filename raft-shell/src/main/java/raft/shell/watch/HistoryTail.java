@@ -18,7 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Follows the history that another process is writing, for its requests and faults. */
+/** Reads the requests and faults from a history that another process is still writing. */
 final class HistoryTail {
     private static final int READ_BYTES_MAX = 8 << 20;
 

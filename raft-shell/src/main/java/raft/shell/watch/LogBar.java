@@ -12,8 +12,8 @@ import java.util.Map;
 /**
  * Draws the newest part of each log as a bar, for example {@code 1█████2███░░}.
  *
- * <p>The same column is the same index in all bars, so logs that differ are seen at once. A number
- * begins each term. Entries after the commit index are shaded.
+ * <p>A column shows the same index in all bars, so differences are easy to see. Each term begins
+ * with its number. Entries after the commit index are shaded.
  *
  * @param first the first index in the bars
  * @param entries entries per cell, if the logs are long
@@ -22,7 +22,7 @@ import java.util.Map;
 record LogBar(long first, long last, int entries, int cells, int width) {
     private static final int CELLS_MAX = 4;
 
-    /** Returns the scale at which all bars show where the logs begin to differ. */
+    /** Chooses a range and a scale that include the first difference between the logs. */
     static LogBar of(List<Node> nodes, int room) {
         int width = Math.max(1, room);
         List<LogWindow> logs =

@@ -72,8 +72,7 @@ record Snapshot(
      * An active fault.
      *
      * @param name the command or the kind of fault
-     * @param action the text of its {@link raft.harness.faults.FaultAction}. A history contains the
-     *     same text
+     * @param action its {@link raft.harness.faults.FaultAction} as text, as in a history
      */
     record Fault(String name, String action) {
         private FaultEffect effect() {

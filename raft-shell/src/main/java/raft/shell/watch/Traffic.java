@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What clients got in the last seconds.
+ * Request rates and latency of the last five seconds.
  *
  * @param ok answered requests per second, including a cas that found another value
  * @param failed requests per second that certainly had no effect
@@ -22,7 +22,7 @@ import java.util.Map;
 record Traffic(double ok, double failed, double unknown, long p99Nanos) {
     static final long WINDOW_NANOS = 5_000_000_000L;
 
-    /** No client waits longer for an answer. */
+    /** How far back to look for the invocation of a request. */
     static final long LONGEST_NANOS = 30_000_000_000L;
 
     /**

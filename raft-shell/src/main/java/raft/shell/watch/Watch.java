@@ -69,7 +69,7 @@ public final class Watch {
                     "Nodes      ★ leader   ☆ old leader   ✗ dead   ‖ paused   ? no answer",
                     "Links      · open   x cut   ~ loses or delays packets   » carries a message",
                     "Log        █ committed   ░ not known to be committed   · compacted",
-                    "           a number and a new colour begin each term");
+                    "           each term begins with its number and a new colour");
 
     private enum Key {
         PARTITION,
@@ -102,7 +102,7 @@ public final class Watch {
     private volatile @Nullable RuntimeException failure;
     private volatile View view = View.START;
 
-    /** Number of verbs that run or wait. */
+    /** Number of running and queued verbs. */
     private final AtomicInteger pending = new AtomicInteger();
 
     private volatile boolean ended;
@@ -110,7 +110,7 @@ public final class Watch {
     private double speed = SLOW;
 
     /**
-     * @param session its cluster is shown
+     * @param session the session whose cluster is shown
      * @param tree creates the verbs that a line with this first word needs
      */
     public Watch(Terminal terminal, Session session, Function<String, CommandLine> tree)
@@ -128,7 +128,7 @@ public final class Watch {
         if (up.isSimulated() && (speedBefore > SLOW || (up.isLoaded() && up.seenNanos() == 0))) {
             up.setSpeed(SLOW);
         }
-        // News would be printed in the middle of the screen, which shows it anyway.
+        // Mute announcements: they would garble the screen, which shows the events anyway.
         Consumer<String> announce = session.announcer();
         session.setAnnounce(line -> {});
         // The status line reserves the last row. The prompt shows it again.

@@ -1,5 +1,5 @@
 // Checks histories with Porcupine and prints the verdict and the milliseconds of each.
-// CheckerBench runs it as: go run . FOLDER TIMEOUT. Every file in the folder is a history in JSON lines.
+// PorcupineBench runs it as: go run . FOLDER TIMEOUT. Every file in the folder is a history in JSON lines.
 package main
 
 import (

@@ -11,7 +11,7 @@ class LoadTest {
      * would have sent 1,000 more requests in that second.
      */
     @Test
-    void correctedLatenciesCountWhatAClosedLoopDidNotAsk() {
+    void latenciesAreCorrectedForCoordinatedOmission() {
         Histogram latencies = new Histogram(3);
         latencies.recordValueWithCount(1_000_000, 1000);
         latencies.recordValue(1_000_000_000);

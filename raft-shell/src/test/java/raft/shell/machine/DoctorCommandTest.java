@@ -34,7 +34,7 @@ final class DoctorCommandTest {
     }
 
     @Test
-    void everyLineSaysOkOrMissingAndTheCommandThatMendsIt() {
+    void everyLineSaysOkOrMissingAndHowToFixIt() {
         assertThat(DoctorCommand.text(List.of(GOOD, BAD, SPARE), false))
                 .containsExactly(
                         "ok       jdk           Java 25",
@@ -43,12 +43,12 @@ final class DoctorCommandTest {
                         "missing  sch_netem     no delay",
                         "                       to fix (optional): modprobe sch_netem",
                         "",
-                        "./raft test cannot use Docker until this is fixed; a simulation works"
-                                + " without");
+                        "./raft test cannot use Docker until this is fixed; --cluster sim still"
+                                + " works");
     }
 
     @Test
-    void longWordsAreBrokenAtEightyColumns() {
+    void longTextsAreWrappedAtEightyColumns() {
         Finding wordy =
                 new Finding(
                         "sch_netem",
@@ -98,7 +98,7 @@ final class DoctorCommandTest {
     }
 
     @Test
-    void mavenIsNeededOnlyWhereSomethingIsToBeBuilt() throws Exception {
+    void mavenIsNeededOnlyForABuild() throws Exception {
         assertThat(DoctorCommand.isFit(List.of(DoctorCommand.maven("", false)))).isFalse();
         assertThat(DoctorCommand.isFit(List.of(DoctorCommand.maven("", true)))).isTrue();
         assertThat(Files.createFile(folder.resolve("mvn")).toFile().setExecutable(true)).isTrue();

@@ -11,7 +11,7 @@ import java.util.List;
 
 final class LineWordsTest {
     @Test
-    void semicolonsPartCommandsAndQuotesKeepThemTogether() {
+    void semicolonsSeparateCommandsExceptInQuotes() {
         assertThat(LineWords.commands("put x 'a; b' ; get x;;"))
                 .containsExactly(List.of("put", "x", "a; b"), List.of("get", "x"));
     }

@@ -24,7 +24,7 @@ final class StatusViewTest {
     }
 
     @Test
-    void whoHasNotHeardOfANewLeaderDoesNotDisagree() {
+    void nodeThatDoesNotKnowTheNewLeaderIsNotADisagreement() {
         assertThat(
                         said(
                                 node("n1", "leader", 2, "n1"),
@@ -73,7 +73,7 @@ final class StatusViewTest {
     }
 
     @Test
-    void twoLeadersOfOneTermAreADisagreementWhoeverNamesThem() {
+    void twoLeadersOfOneTermDisagreeEvenIfOnlyAFollowerNamesOne() {
         assertThat(
                         said(
                                 node("n1", "leader", 2, "n1"),
@@ -97,7 +97,7 @@ final class StatusViewTest {
     }
 
     @Test
-    void whereAllAgreeOrNobodyLeadsNothingIsSaid() {
+    void nothingIsSaidIfAllAgreeOrThereIsNoLeader() {
         assertThat(said(node("n1", "leader", 2, "n1"), node("n2", "follower", 2, "n1"))).isEmpty();
         assertThat(said(node("n1", "candidate", 2, null), node("n2", "follower", 2, null)))
                 .isEmpty();

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 final class ScreenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/raft/shell/watch");
 
-    /** A term for each entry, for example "1112" for four entries. */
+    /** Builds a log from one digit per entry, its term: "1112" has four entries. */
     private static LogWindow log(String node, String terms, long commitIndex) {
         List<LogLine> entries = new ArrayList<>();
         for (int i = 0; i < terms.length(); i++) {

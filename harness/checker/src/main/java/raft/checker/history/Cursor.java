@@ -20,7 +20,8 @@ final class Cursor {
 
     /**
      * Marks bytes that are not UTF-8, so that {@link #requireUtf8} can refuse them. It is not a
-     * valid character. Damaged bytes must not be kept: two different values could then look equal.
+     * valid character. If damaged bytes were replaced silently, two different values could look
+     * equal.
      */
     static final char NO_UTF8 = '\ufffe';
 

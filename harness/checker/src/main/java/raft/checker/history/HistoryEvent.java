@@ -37,7 +37,7 @@ public record HistoryEvent(
     /** Process number of the fault injector; written as "nemesis" in files. */
     public static final long NEMESIS = -1;
 
-    /** Prefix of the error if a cas found another value than the expected one. */
+    /** Prefix of the error if a cas did not find the expected value. */
     public static final String COMPARE_FAILED = "compare-failed";
 
     /** Jepsen's four types. */
@@ -52,9 +52,9 @@ public record HistoryEvent(
     }
 
     /**
-     * Returns whether this event ends a cas that found another value than the expected one. Unlike
-     * other failures, that says something about the state. The error may continue with details, or
-     * be missing, as in Jepsen's histories.
+     * Returns whether this event ends a cas that did not find the expected value. Unlike other
+     * failures, that says something about the state. The error may continue with details, or be
+     * missing, as in Jepsen's histories.
      */
     public boolean refusedCas() {
         return type == Type.FAIL

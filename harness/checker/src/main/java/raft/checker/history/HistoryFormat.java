@@ -14,8 +14,8 @@ public enum HistoryFormat {
     JSON_LINES,
     /**
      * Jepsen's history.edn: maps with :process, :type, :f and :value, one per line or all in one
-     * vector. If the value of every client is a pair [key value] (jepsen.independent), the key is
-     * split off.
+     * vector. If the value of every client operation is a pair [key value] (jepsen.independent),
+     * the key is split off.
      */
     EDN,
     /** Jepsen's log lines: {@code INFO jepsen.util - 0 :invoke :write 3}. */

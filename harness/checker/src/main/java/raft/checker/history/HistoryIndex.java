@@ -110,7 +110,7 @@ public final class HistoryIndex implements AutoCloseable {
         return build(history, saved, stamp);
     }
 
-    /** Returns the same view of a history that is in memory. */
+    /** Indexes a history that is already in memory. */
     public static HistoryIndex of(History history, List<String> warnings) {
         Columns columns = new Columns();
         for (HistoryEvent event : history.events()) {
@@ -254,7 +254,7 @@ public final class HistoryIndex implements AutoCloseable {
         private final T beyond;
 
         /**
-         * @param beyond replaces all names for which no number of their own is left
+         * @param beyond the placeholder for all names that get no number because the column is full
          */
         Names(int most, T beyond) {
             this.most = most;
@@ -404,7 +404,7 @@ public final class HistoryIndex implements AutoCloseable {
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            // The folder is not writable or the disk is full. The index is only rebuilt next time.
+            // The folder is not writable or the disk is full. The next call rebuilds the index.
             deleteQuietly(fresh);
         }
     }
@@ -709,8 +709,8 @@ public final class HistoryIndex implements AutoCloseable {
     }
 
     /**
-     * Passes the numbers of the matching events to {@code match}, in order. It reads only columns,
-     * except for a value: then it also reads the lines that may contain that value.
+     * Passes the numbers of the matching events to {@code match}, in order. Most filters need only
+     * the columns. A filter by value also reads the lines that may contain the value.
      */
     public void find(Filter filter, Match match) {
         int[] keyNumbers =

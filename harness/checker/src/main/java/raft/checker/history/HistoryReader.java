@@ -79,7 +79,7 @@ public final class HistoryReader {
         }
     }
 
-    /** Returns whether the line is the beginning of an event: a complete one ends with a brace. */
+    /** Returns whether the line is an incomplete event: it does not end with a brace. */
     private static boolean torn(String line) {
         return line.startsWith("{") && !line.stripTrailing().endsWith("}");
     }
@@ -117,7 +117,7 @@ public final class HistoryReader {
                     }
                 }
                 default -> {
-                    // Later schemas may add fields that do not change the meaning of these.
+                    // Ignore unknown fields: later versions may add some.
                 }
             }
         }
@@ -128,12 +128,12 @@ public final class HistoryReader {
             warnings.accept(
                     "it has schema "
                             + schema
-                            + ", this version knows "
+                            + ", but this version knows only "
                             + HistoryHeader.SCHEMA
-                            + ": unknown fields are left out");
+                            + "; unknown fields are left out");
         } else if (schema != HistoryHeader.SCHEMA) {
             throw in.errorAt(
-                    0, "schema " + schema + " is not known; this is " + HistoryHeader.SCHEMA);
+                    0, "schema " + schema + " is not known; expected " + HistoryHeader.SCHEMA);
         }
         end(in);
         return new HistoryHeader((int) schema, run, workload, model, nodes, seed);
@@ -179,7 +179,7 @@ public final class HistoryReader {
                 case "term" -> term = wholeNumber(in, at, name, given);
                 case "logIndex" -> logIndex = wholeNumber(in, at, name, given);
                 default -> {
-                    // Later schemas may add fields that do not change the meaning of these.
+                    // Ignore unknown fields: later versions may add some.
                 }
             }
         }

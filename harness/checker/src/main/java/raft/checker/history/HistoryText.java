@@ -35,7 +35,7 @@ final class HistoryText implements Closeable {
     private long byteCount;
     private long lineCount;
 
-    /** Value of {@link #byteCount} when the present line began. */
+    /** Value of {@link #byteCount} when the current line began. */
     private long lineFrom;
 
     /**

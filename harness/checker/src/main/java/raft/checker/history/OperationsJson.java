@@ -19,14 +19,15 @@ import java.util.function.Consumer;
  *
  * <p>The input may also be {@code {"op": "cas", "expected": 1, "new": 2}}, or have the fields
  * {@code f} and {@code value} of the lab's own format. The output may be just the value. A cas
- * whose output has {@code "ok": false} found another value than the expected one.
+ * whose output has {@code "ok": false} did not find the expected value.
  */
 final class OperationsJson {
     private static final List<String> NUMBERED_KV = List.of("get", "put", "append");
     private static final List<String> NUMBERED_REGISTER = List.of("read", "write", "cas");
 
     /**
-     * Sorts calls before returns of the same time, so that operations that touch are concurrent.
+     * Sorts by time. At equal times, calls come before returns, so that their operations count as
+     * concurrent.
      */
     static final Comparator<HistoryEvent> ORDER =
             Comparator.comparingLong(HistoryEvent::timeNanos)
@@ -165,8 +166,7 @@ final class OperationsJson {
             boolean register = field(input, "arg1") != null;
             return (register ? NUMBERED_REGISTER : NUMBERED_KV).get((int) number);
         }
-        throw in.errorAt(
-                at, "the input has no \"op\": a name, or 0, 1, 2 as Porcupine numbers them");
+        throw in.errorAt(at, "the input needs an \"op\": a name, or Porcupine's number 0, 1 or 2");
     }
 
     private static Value argument(String f, List<Value> input) {

@@ -55,9 +55,9 @@ final class Survey {
      * writes them. Every invocation's value must be a pair, and that of a cas must contain a second
      * pair.
      *
-     * <p>At least one operation must also prove that the first element is a key. A read does, and
-     * so does any other operation with a key but an unknown value. (A versioned register has pairs
-     * too, but its reads ask for [nil nil].)
+     * <p>At least one operation must also prove that the first element is a key. A read or cas with
+     * a key proves it, and so does any other operation with a key and a nil value. (A versioned
+     * register has pairs too, but its reads ask for [nil nil].)
      */
     boolean keyed() {
         return allPairs && shown;

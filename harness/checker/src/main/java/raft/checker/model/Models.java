@@ -111,7 +111,7 @@ public final class Models {
                                     operation.answered(operation.argument()) ? state : null)
                     .withPure(operation -> true);
 
-    /** All operations on keys that the client protocol has, in any mix. */
+    /** All key operations of the client protocol, in any mix. */
     public static final Model STORE = StoreModel.MODEL;
 
     private static final Map<Model, Set<String>> FUNCTIONS = new HashMap<>();

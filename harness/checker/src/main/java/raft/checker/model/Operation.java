@@ -20,8 +20,8 @@ public record Operation(
         /** The operation took effect and answered {@code result}. */
         OK,
         /**
-         * A comparison failed: a cas found another value than the expected one. Nothing changed.
-         * (Operations that failed for other reasons never reach a model.)
+         * A comparison failed: a cas did not find the expected value. Nothing changed. (Operations
+         * that failed for other reasons never reach a model.)
          */
         REFUSED,
         /** The client got no answer. If the operation took effect, any answer is possible. */

@@ -13,9 +13,9 @@ import java.util.Set;
 /**
  * The whole key-value store of the client protocol, as a user of the shell sees it.
  *
- * <p>A key holds a value, a list, a counter, a set, a queue or a lock. The first write decides
- * which one, and only {@code delete} ends that. The store refuses writes of another kind; such
- * refusals never reach a model.
+ * <p>A key holds a value, a list, a counter, a set, a queue or a lock. The first write decides the
+ * kind, and the key keeps that kind until it is deleted. The store refuses writes of another kind;
+ * such refusals never reach a model.
  *
  * <p>{@code lease-read} is checked like {@code read}, so a clock that drifts beyond its bound can
  * show up as a violation. Any answer to {@code stale-read} and {@code keys} is accepted: they

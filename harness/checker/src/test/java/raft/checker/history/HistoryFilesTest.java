@@ -431,7 +431,7 @@ class HistoryFilesTest {
                 HistoryFormat.read(file, w -> {}), Models.CAS_REGISTER, Budget.DEFAULT);
     }
 
-    /** The second read would be valid if it came before the write. */
+    /** Swapped lines could hide a violation. */
     @Test
     void swappedLinesAreRefused() throws IOException {
         Path file = folder.resolve("swapped.jsonl");

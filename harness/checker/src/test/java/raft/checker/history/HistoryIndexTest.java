@@ -174,7 +174,7 @@ final class HistoryIndexTest {
     }
 
     @Test
-    void anIndexOfAnotherStateOrADamagedOneIsMadeAnew() throws IOException {
+    void outdatedOrDamagedIndexIsRebuilt() throws IOException {
         Path file = written(random(SEED, 8_000));
         int before;
         try (HistoryIndex index = HistoryIndex.open(file)) {
@@ -202,7 +202,7 @@ final class HistoryIndexTest {
     }
 
     @Test
-    void whatCannotBeReadIsLeftOutAndSaid() throws IOException {
+    void unreadableLinesAreSkippedWithAWarning() throws IOException {
         History history = random(SEED, 20);
         Path file = written(history);
         List<String> lines = new ArrayList<>(Files.readAllLines(file));

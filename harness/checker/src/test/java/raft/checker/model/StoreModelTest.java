@@ -98,7 +98,7 @@ final class StoreModelTest {
     }
 
     @Test
-    void whoOnlyUsedRegistersIsJudgedByTheFasterModel() {
+    void historyOfOnlyRegistersUsesTheFasterModel() {
         assertThat(Models.narrowest(Models.STORE, Set.of("read", "write", "cas")))
                 .isEqualTo(Models.CAS_REGISTER);
         assertThat(Models.narrowest(Models.STORE, Set.of("read", "delete")))

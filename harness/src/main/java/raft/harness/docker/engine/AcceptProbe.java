@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutorService;
  * <p>For a frozen process, the kernel still completes connections and puts them into a queue. So a
  * connection counts only if the process takes connections out of this queue.
  *
- * <p>Each pod has a shell of its own for this, because the other one may be busy with a fault. It
- * ends with its container.
+ * <p>The probe opens a second shell in each pod, because the pod's main shell may be busy with a
+ * fault. That shell ends with its container.
  */
 public final class AcceptProbe {
     private static final long COMMAND_MILLIS = 5_000;
@@ -48,7 +48,7 @@ public final class AcceptProbe {
         try {
             return shell.run(command(pod), COMMAND_MILLIS).ok();
         } catch (IOException e) {
-            // A shell that was late once cannot be used again.
+            // A shell that has timed out cannot be used again.
             shells.remove(node, shell);
             shell.close();
             return false;
@@ -56,9 +56,10 @@ public final class AcceptProbe {
     }
 
     /**
-     * Connects as file 3, then waits until the queue becomes empty or shorter. The kernel lists
-     * listening sockets (state 0A) first, and shows the length of their queues as bytes to read.
-     * The command starts no other program, so it is fast on a busy machine.
+     * Returns a command that connects on file descriptor 3, then waits until the accept queue
+     * becomes empty or shorter. The kernel lists listening sockets (state 0A) first, and shows the
+     * length of their queues in the column rx_queue. The command starts no other program, so it is
+     * fast on a busy machine.
      */
     private static String command(Pod pod) {
         return """

@@ -8,7 +8,7 @@ record ApiVersion(int major, int minor) implements Comparable<ApiVersion> {
     /** The version that this code is written for and tested with. */
     static final ApiVersion PREFERRED = new ApiVersion(1, 44);
 
-    /** API of engine 20.10, the first whose containers have all options used here. */
+    /** API of engine 20.10, the first that supports all container options used here. */
     static final ApiVersion OLDEST_USABLE = new ApiVersion(1, 41);
 
     /**

@@ -39,7 +39,7 @@ public final class Cleaner {
     /** Temporary files and folders of image builds. The file "bootstrap.log" is kept. */
     private static final Pattern HALF_MADE = Pattern.compile("(context|bootstrap|link)\\.(?!log$)");
 
-    /** The launcher downloads Java and Maven into the cache. The lab may be running on them. */
+    /** Never deleted: the lock file, and the downloaded Java and Maven, which may be in use. */
     private static final Set<String> KEPT = Set.of("lock", "jdk", "maven");
 
     private static final int DELETE_TRIES = 50;
@@ -209,8 +209,8 @@ public final class Cleaner {
     }
 
     /**
-     * Deletes a temporary file or folder, with retries. A program that the killed process had
-     * started may still write to it or delete it for a moment.
+     * Deletes a temporary file or folder, with retries. A child of the killed process may still be
+     * changing it.
      */
     private static void deleteHalfMade(Path path) throws IOException {
         for (int triesLeft = DELETE_TRIES; ; triesLeft--) {

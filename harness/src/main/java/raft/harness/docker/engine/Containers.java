@@ -69,9 +69,8 @@ public final class Containers implements AutoCloseable {
                 + " /raftlab/disk && chmod -R a+rX /raftlab";
 
     /**
-     * If the node's image has no data folder, the engine makes root the owner of the volume. Then
-     * this command lets everyone write, because the node may run as any user. If the image has the
-     * folder, the volume gets its owner.
+     * Makes the data volume writable for everyone if root owns it, because the node may run as any
+     * user. Root owns it if the node's image has no data folder; otherwise the folder's owner does.
      */
     private static final String DATA_SETUP =
             "if [ -O " + Disks.FILES + " ]; then chmod 1777 " + Disks.FILES + "; fi";
@@ -97,7 +96,7 @@ public final class Containers implements AutoCloseable {
     /** Last number of the first node's address. */
     private static final int FIRST_ADDRESS = 11;
 
-    /** Our own nodes expect nothing special of their network. */
+    /** Default network settings, for nodes whose containers the lab creates itself. */
     private static final Deployment.Host OUR_HOST =
             new Deployment.Host(
                     Placement.CLIENT_PORT, "", List.of(), List.of(), List.of(), Map.of());
@@ -153,7 +152,7 @@ public final class Containers implements AutoCloseable {
         pods.putAll(onEach(node -> startNode(node, Objects.requireNonNull(shells.get(node)))));
     }
 
-    /** Does the same for all nodes at once, and waits for all results. */
+    /** Runs the work for all nodes in parallel, and waits for all results. */
     private <T> Map<String, T> onEach(Function<String, T> work) throws EngineException {
         Map<String, CompletableFuture<T>> starting = new LinkedHashMap<>();
         for (String node : addresses.keySet()) {
@@ -201,7 +200,7 @@ public final class Containers implements AutoCloseable {
     }
 
     /**
-     * Creates the network with IPv6 beside IPv4, or with IPv4 alone if the engine or the kernel
+     * Creates the network with both IPv4 and IPv6, or with IPv4 alone if the engine or the kernel
      * lacks IPv6.
      */
     private void createNetwork(String subnet) {
@@ -275,7 +274,7 @@ public final class Containers implements AutoCloseable {
         }
     }
 
-    /** Starts a node's own container, unless a tool of the user has done this already. */
+    /** Starts a node's own container, unless a {@link Deployment} has done this already. */
     private Pod startNode(String node, PodShell shell) {
         String net = name(net(node));
         String process = name(node);
@@ -408,8 +407,7 @@ public final class Containers implements AutoCloseable {
                         .withSecurityOpts(List.of("no-new-privileges"))
                         .withReadonlyRootfs(true)
                         .withTmpFs(Map.of("/run", "rw,size=4m", "/tmp", "rw,size=4m"))
-                        // The kernel charges a volume in memory to the container that wrote the
-                        // data.
+                        // Data in a tmpfs volume counts as memory of the container that wrote it.
                         .withMemory(NET_MEMORY_BYTES + options.dataBytes())
                         .withRestartPolicy(RestartPolicy.noRestart())
                         .withPortBindings(ports.stream().map(Containers::published).toList())

@@ -59,12 +59,12 @@ public record DockerOptions(
         }
         if (dataBytes != 0 && (dataBytes < DATA_BYTES_MIN || dataBytes > DATA_BYTES_MAX)) {
             throw new IllegalArgumentException(
-                    "a volume of 8 MB to 1 GB is possible, not of " + dataBytes + " bytes");
+                    "a volume must have 8 MB to 1 GB, not " + dataBytes + " bytes");
         }
         environment = Map.copyOf(environment);
     }
 
-    /** Returns the tool of the user that creates the nodes' containers, or null. */
+    /** Returns the external tool that creates the nodes' containers, or null if the lab does. */
     @Nullable Deployment deployment() {
         return system.image() instanceof ImageSource.Deployed(Deployment tool) ? tool : null;
     }

@@ -191,7 +191,7 @@ public final class Engine implements AutoCloseable {
         return commands;
     }
 
-    /** Client for log streams, shells and builds, which may be silent for any time. */
+    /** Client for log streams, shells and builds, which may stay silent indefinitely. */
     DockerClient streams() {
         return streams;
     }

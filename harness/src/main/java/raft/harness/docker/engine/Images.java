@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  * Debian's essential packages, the Java runtime, and the node's jar. A different jar (such as a
  * node with a planted bug) needs only one new small layer, which takes well under a second.
  *
- * <p>Debian itself comes from the image that is present. Otherwise it is pulled, or built from this
+ * <p>The Debian image is used if it is present. Otherwise it is pulled, or built from this
  * machine's packages ({@code docker/bootstrap}).
  */
 public final class Images {
@@ -79,7 +79,7 @@ public final class Images {
     /**
      * Tags of images that the engine has.
      *
-     * @param node "" if a tool of the user creates the nodes' containers
+     * @param node "" if an external tool such as Compose creates the nodes' containers
      */
     public record Ready(String net, String node) {}
 
@@ -154,8 +154,8 @@ public final class Images {
 
     /**
      * Waits until no other process builds this image, so that two runs do not build it twice. Each
-     * image locks its own byte of the file, so a long build does not hold up runs that need other
-     * images.
+     * image locks its own byte of the lock file, so a long build does not hold up runs that need
+     * other images.
      */
     private Closeable lock(String tag) throws IOException {
         Files.createDirectories(cache);
@@ -171,9 +171,7 @@ public final class Images {
         }
     }
 
-    /**
-     * Replaces the image with the fault tools by the one that RAFT_NET_IMAGE names, if it is set.
-     */
+    /** If RAFT_NET_IMAGE is set, uses that image for the network containers. */
     private static Ready withOtherNet(Ready made) {
         String told = System.getenv("RAFT_NET_IMAGE");
         return told == null || told.isBlank() ? made : new Ready(told, made.node());

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
  * they survive if the harness is killed. At the end of the run, the file is replaced by the
  * complete log.
  *
- * <p>The engine puts a time stamp before every line. It shows which lines are already in the file
- * when the log of a restarted node is followed again. It is not written to the file.
+ * <p>The engine puts a time stamp before every line. After a node restarts, the stamps show which
+ * lines are already in the file. They are not written to the file.
  */
 public final class NodeLog {
     private final Engine engine;

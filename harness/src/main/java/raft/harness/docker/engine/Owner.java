@@ -14,8 +14,8 @@ import java.util.Map;
  * It is stored as labels on that object.
  *
  * <p>A process ID alone is not enough: IDs are reused, and several machines or containers may use
- * the same engine. So the labels also contain the start time, the boot, the machine and the process
- * namespace.
+ * the same engine. So the labels also contain the start time, the boot ID, the machine and the
+ * process namespace.
  *
  * @param run the run's ID
  * @param pid the process ID

@@ -110,7 +110,7 @@ public final class PodShell implements AutoCloseable {
             throw new IOException(
                     "in "
                             + container
-                            + " a command ended with "
+                            + " a command ended with status "
                             + answer.status()
                             + ": "
                             + answer.output().strip());

@@ -12,9 +12,9 @@ public final class ProjectFolder {
     private ProjectFolder() {}
 
     /**
-     * Returns the folder that contains {@code docker/engine}. It starts at the system property
-     * {@code raft.home}, then at the current folder, then at the code itself, and searches upwards
-     * from there.
+     * Returns the folder that contains {@code docker/engine}. It searches upwards from three
+     * places, in this order: the system property {@code raft.home}, the current folder, and the
+     * location of this class.
      *
      * @throws EngineException if there is no such folder
      */

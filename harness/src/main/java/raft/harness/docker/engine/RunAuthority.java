@@ -26,7 +26,7 @@ public final class RunAuthority implements AutoCloseable {
 
     /**
      * The password protects nothing: the key store exists only during the run, in a private folder.
-     * So its format is JKS, which is faster than PKCS12.
+     * So the store can use the weaker format JKS, which is faster than PKCS12.
      */
     private static final String PASSWORD = "raftlab";
 

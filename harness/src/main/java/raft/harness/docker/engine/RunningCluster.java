@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * @param holder whether that process is alive: "lives", "dead" or "unknown"
  * @param record the folder of the run's files, or "" if unknown
  * @param clients client port of each node, as an address that is reachable from this machine
- * @param http status port of each node, as such an address
+ * @param http status port of each node, in the same form
  */
 public record RunningCluster(
         String run,
@@ -47,8 +47,7 @@ public record RunningCluster(
     }
 
     /**
-     * Whether the process that started it is dead, so that {@code ./raft clean} removes the
-     * cluster.
+     * Whether the process that started the cluster is dead. Then {@code ./raft clean} removes it.
      */
     public boolean isLeftBehind() {
         return holder.equals("dead");

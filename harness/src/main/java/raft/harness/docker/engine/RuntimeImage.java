@@ -57,7 +57,7 @@ enum RuntimeImage {
     /**
      * Returns the folder that contains {@code jre/}, and creates it if it is missing.
      *
-     * @throws EngineException if the disk is full
+     * @throws EngineException if jlink fails or the cache cannot be written
      */
     Path ensure(Path cache, Consumer<String> progress) throws EngineException {
         Path ready = cache.resolve("jre-" + key());

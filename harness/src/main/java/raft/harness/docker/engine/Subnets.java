@@ -76,8 +76,8 @@ public final class Subnets {
     /**
      * Returns the networks in this machine's routing table. The engine does not check them, and a
      * new bridge would hide a network with the same addresses. Networks larger than /16, such as a
-     * VPN's 10.0.0.0/8, are ignored. Otherwise no candidate might be left, and a small network
-     * hides little of them.
+     * VPN's 10.0.0.0/8, are ignored: they might rule out every candidate, and our subnet hides only
+     * a small part of them.
      */
     public static List<String> routed() {
         try {

@@ -1,7 +1,8 @@
 /**
  * Images, containers, networks and their removal: everything that the engine does for a cluster.
  *
- * <p>Must not know: faults. Read first: {@link raft.harness.docker.engine.Containers}.
+ * <p>This package must not depend on faults. Start reading at {@link
+ * raft.harness.docker.engine.Containers}.
  */
 @NullMarked
 package raft.harness.docker.engine;

@@ -34,7 +34,7 @@ final class Clocks {
     private static final long COMMAND_MILLIS = 10_000;
     private static final long STATUS_MILLIS = 1_000;
 
-    /** The library reads its file at most once a second. */
+    /** How long to wait for a new offset: libfaketime reads its file at most once a second. */
     private static final long EFFECT_MILLIS = 5_000;
 
     private static final long PAUSE_MILLIS = 50;
@@ -47,8 +47,8 @@ final class Clocks {
     private static final long RATE_PATIENCE_MILLIS = 15_000;
 
     /**
-     * Largest accepted ratio between the longest and the shortest possible time between two
-     * readings.
+     * Required precision of a rate measurement. The time between two clock readings has an upper
+     * and a lower bound; this is their largest accepted ratio.
      */
     private static final double RATE_SHARPNESS = 1.04;
 
@@ -57,7 +57,7 @@ final class Clocks {
     private final long hostUtcMillis = System.currentTimeMillis();
     private final long hostNanos = System.nanoTime();
 
-    /** Node to fault ID to offset in milliseconds. */
+    /** For each node, the offset in milliseconds that each fault adds, by fault ID. */
     private final Map<String, Map<Long, Long>> offsets = new ConcurrentHashMap<>();
 
     private final Map<String, Integer> rates = new ConcurrentHashMap<>();
@@ -232,9 +232,9 @@ final class Clocks {
     }
 
     /**
-     * Proves that every node's clock has the offset of its active faults, including nodes without
-     * any. A target node that does not answer makes the result indeterminate; another silent node
-     * does not.
+     * Proves that every node's clock has the offset of its active faults, or no offset if it has
+     * none. If a target node does not answer, the result is indeterminate. Other nodes need not
+     * answer.
      */
     private FaultOutcome prove(List<String> nodes) {
         List<String> evidence = new ArrayList<>();
@@ -311,7 +311,7 @@ final class Clocks {
     private String host() {
         return "this machine's clock moved by "
                 + hostDriftMillis()
-                + " ms against its monotonic one since the run began";
+                + " ms against its monotonic clock since the run began";
     }
 
     private long hostDriftMillis() {

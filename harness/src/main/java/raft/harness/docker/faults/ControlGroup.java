@@ -74,7 +74,7 @@ final class ControlGroup {
     }
 
     /**
-     * @param lines {@code /proc/PID/cgroup}: number, controllers, path
+     * @param lines the lines of {@code /proc/PID/cgroup}, each NUMBER:CONTROLLERS:PATH
      */
     private @Nullable Path file(List<String> lines, Fact fact) {
         Path second = null;

@@ -38,9 +38,9 @@ public final class CutRules {
      * Returns the whole chain as input for {@code iptables-restore --noflush}. It replaces the
      * content of this chain and nothing else.
      *
-     * @param peers name to address of all other pods
+     * @param peers address of every other pod, by name
      * @param cutSources peers whose packets are all dropped
-     * @param lossPercent peer to the percentage of its packets that is dropped at random
+     * @param lossPercent percentage of packets to drop at random, by peer
      */
     static String restoreInput(
             SortedMap<String, String> peers,

@@ -58,10 +58,7 @@ final class Cuts {
      */
     private record Dropping(List<Link> links, int percent) {}
 
-    /**
-     * Address families that the pods use: name of the tool (iptables or ip6tables) to node to
-     * address.
-     */
+    /** The address of each node, under the key "iptables" for IPv4 and "ip6tables" for IPv6. */
     private final SortedMap<String, SortedMap<String, String>> families = new TreeMap<>();
 
     Cuts(Collection<Pod> pods, ExecutorService workers) {
@@ -271,14 +268,14 @@ final class Cuts {
                 evidence.add(family + " probes never arrived on " + names(lost));
             }
             if (!dropped.equals(blocked)) {
-                evidence.add("meant to be blocked once " + what + ": " + names(blocked));
+                evidence.add("expected to be blocked when " + what + ": " + names(blocked));
             }
         }
         return new FaultOutcome(asExpected ? Status.INSTALLED : Status.INDETERMINATE, evidence);
     }
 
     /**
-     * Returns how many probes each link gets. A loss near 0 or 100 % needs more, until some are
+     * Returns how many probes each link gets. A loss near 0 or 100 % needs more, so that some are
      * lost and some pass.
      */
     private static int probeCount(Collection<Double> lossPercents) {

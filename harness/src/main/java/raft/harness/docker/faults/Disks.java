@@ -233,7 +233,7 @@ public final class Disks {
                 });
     }
 
-    /** Flips one bit in an old part of the log. */
+    /** Flips one bit in the newest log file, a quarter of the way through its data. */
     FaultOutcome flipBit(long fault) {
         return whileDown(
                 fault,
@@ -436,8 +436,9 @@ public final class Disks {
                                     ? ""
                                     : "; the node wrote nothing in "
                                             + UNSYNCED_MILLIS
-                                            + " ms, so it met no "
-                                            + error;
+                                            + " ms, so it never got '"
+                                            + error
+                                            + "'";
                     return Findings.of(
                             now > before ? Status.INSTALLED : Status.INDETERMINATE,
                             pod.node() + ": " + (now - before) + " " + what + asked);
@@ -463,7 +464,7 @@ public final class Disks {
                     if (!faults.isEmpty()) {
                         return found(
                                 Status.INSTALLED,
-                                "stays full, fault " + faults.first() + " holds it");
+                                "still has a failing disk because of fault " + faults.first());
                     }
                     set(flag, 0);
                     if (words()[flag] != 0) {
@@ -488,7 +489,7 @@ public final class Disks {
                                     + sum
                                     + " ms longer; "
                                     + (now - before)
-                                    + " did so until now");
+                                    + " were slowed so far");
                 });
     }
 
@@ -588,7 +589,7 @@ public final class Disks {
         try {
             return work.run();
         } catch (IOException | RuntimeException e) {
-            return found(Status.INDETERMINATE, "the disk's fault failed: " + Engine.rootMessage(e));
+            return found(Status.INDETERMINATE, "disk fault failed: " + Engine.rootMessage(e));
         }
     }
 

@@ -77,7 +77,7 @@ public final class Injector implements AutoCloseable {
     private final Lane requests = new Lane("faults-requests");
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
-    /** Nodes that may have been ended by a fault. If another node ends, it has crashed. */
+    /** Nodes that a fault may have ended. If any other node ends, it has crashed. */
     private final Set<String> endangered = ConcurrentHashMap.newKeySet();
 
     private final List<String> crashes = new CopyOnWriteArrayList<>();
@@ -384,7 +384,9 @@ public final class Injector implements AutoCloseable {
                 });
     }
 
-    /** Adds to the outcome of a start whether the other nodes have repaired this node's log. */
+    /**
+     * After a successful start, waits for proof that the other nodes have repaired this node's log.
+     */
     private FaultOutcome proveRepaired(Node node, FaultOutcome started) {
         if (started.status() != Status.INSTALLED || !node.process.isRunning()) {
             return started;
@@ -399,7 +401,7 @@ public final class Injector implements AutoCloseable {
         evidence.add(
                 name
                         + (repaired
-                                ? " lacks no entry that it had acknowledged"
+                                ? " has all entries that it had acknowledged"
                                 : " still waits for entries that it had acknowledged"));
         return new FaultOutcome(repaired ? Status.INSTALLED : Status.INDETERMINATE, evidence);
     }

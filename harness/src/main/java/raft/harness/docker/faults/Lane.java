@@ -16,8 +16,8 @@ final class Lane implements AutoCloseable {
     Lane(String name) {
         this.thread =
                 Executors.newSingleThreadExecutor(
-                        // Use a platform thread: the library's socket calls would pin a virtual
-                        // thread.
+                        // Use a platform thread: the Docker client's socket calls would pin a
+                        // virtual thread.
                         Thread.ofPlatform().name(name).daemon(true).factory());
     }
 

@@ -28,7 +28,7 @@ final class NodeProcess {
     private static final long KILL_MILLIS = 10_000;
     private static final int STOP_SECONDS = 10;
 
-    /** A running node on the same machine answers much faster than this. */
+    /** A node that is silent for this long counts as paused; a running one answers much faster. */
     private static final long SILENCE_MILLIS = 250;
 
     private static final long POLL_MILLIS = 20;
@@ -111,7 +111,7 @@ final class NodeProcess {
         return isRunning(state());
     }
 
-    /** Starts the node if it has ended without a fault that keeps it down. */
+    /** Starts the node if it has ended, unless a fault keeps it down. */
     FaultOutcome startIfEnded(String how) {
         return guarded(
                 () -> {

@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
 final class PacketQueues {
     static final String NO_QUEUE =
             "not supported by this kernel or the pods' image (no NFQUEUE; modprobe"
-                    + " nfnetlink_queue xt_NFQUEUE where they are modules)";
+                    + " nfnetlink_queue xt_NFQUEUE if they are modules)";
 
     private static final long COMMAND_MILLIS = 20_000;
     private static final int PROBES_MIN = 50;
@@ -54,7 +54,7 @@ final class PacketQueues {
     private final EveryPod everyPod;
     private final SortedMap<Long, Packets> active = new TreeMap<>();
 
-    /** Active stages of each pod's program: node to queue number to stages. */
+    /** For each node, the stages that its program runs now, by queue number. */
     private final Map<String, SortedMap<Integer, String>> running = new ConcurrentHashMap<>();
 
     PacketQueues(Collection<Pod> pods, ExecutorService workers) {
@@ -123,7 +123,7 @@ final class PacketQueues {
         if (wanted.equals(running.getOrDefault(sender.node(), new TreeMap<>()))) {
             return;
         }
-        // If one of the commands fails, the state of the pod is unknown.
+        // Forget the old stages first: if a command fails, the pod's state is unknown.
         running.remove(sender.node());
         if (wanted.isEmpty()) {
             for (String tool : tools(sender)) {

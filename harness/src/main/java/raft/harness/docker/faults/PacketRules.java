@@ -83,7 +83,7 @@ public final class PacketRules {
     }
 
     private static IllegalStateException noStage(FaultAction.Packets packets) {
-        return new IllegalStateException("not done by a queue: " + packets);
+        return new IllegalStateException("this fault uses no queue: " + packets);
     }
 
     /**
@@ -216,7 +216,8 @@ public final class PacketRules {
     }
 
     /**
-     * Returns a command that checks whether the pod supports all this. It leaves nothing behind.
+     * Returns a command that checks whether the pod supports packet queues. It leaves nothing
+     * behind.
      */
     public static String trial() {
         return PROGRAM

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 final class Quotas {
     private static final long PERIOD_MICROS = 100_000;
 
-    /** Lowest memory limit; with less, the process could not be killed and started. */
+    /** Lowest memory limit; with less, the node could not be restarted. */
     private static final long MEMORY_BYTES_MIN = 16L << 20;
 
     private final Engine engine;
@@ -69,7 +69,7 @@ final class Quotas {
                     if (limit >= memoryBytes) {
                         return found(
                                 Status.SKIPPED,
-                                "uses so much that its limit of "
+                                "uses so much memory that its normal limit of "
                                         + (memoryBytes >> 20)
                                         + " MB is already lower");
                     }
@@ -88,7 +88,7 @@ final class Quotas {
     /** Restores the original limits. */
     FaultOutcome restoreAll() {
         if (cpuPercent.isEmpty() && memoryLimits.isEmpty()) {
-            return found(Status.INSTALLED, "has what it had");
+            return found(Status.INSTALLED, "has its original limits");
         }
         cpuPercent.clear();
         memoryLimits.clear();

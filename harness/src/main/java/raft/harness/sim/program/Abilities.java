@@ -5,8 +5,8 @@ import tools.jackson.databind.JsonNode;
 /**
  * The parts of the lab's protocol extension that a program supports, as reported in its init_ok.
  *
- * @param extension whether it accepted the extension at all; if so, each message also carries the
- *     time
+ * @param extension whether it accepted the extension at all; if so, each message to the program
+ *     also carries the time
  * @param steps whether it acts only when it receives a line, which makes virtual time possible
  * @param disk whether it keeps its state in the folder that the lab gave it
  */

@@ -7,7 +7,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * A chapter of the course in {@code docs/course}: what a program must withstand when it is done.
+ * A chapter of the course in {@code docs/course}: the cluster and the faults that a program must
+ * handle at the end of that chapter.
  */
 public enum Chapter {
     STORE("a store on one node", 1, 60),

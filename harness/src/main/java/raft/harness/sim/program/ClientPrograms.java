@@ -36,8 +36,8 @@ import java.util.function.Consumer;
  *
  * <p>A program gets one request at a time, so it needs no threads. Its first message says to which
  * node it belongs, and that node's address. The lab starts more programs for a node if all others
- * are busy. Timeouts are the lab's business: a program that answers too late is used again
- * afterwards.
+ * are busy. The lab handles timeouts. If a program answers too late, the lab ignores the answer and
+ * keeps using the program.
  */
 public final class ClientPrograms implements SystemClients {
     private static final int PROGRAMS_PER_NODE_MAX = 16;
@@ -45,16 +45,16 @@ public final class ClientPrograms implements SystemClients {
     /** A program that is busy with one request for this long is replaced. */
     private static final long STUCK_MILLIS = 10_000;
 
-    /** Pause after a program has ended by itself, so that it does not fail hundreds of times. */
+    /** Pause before a crashed program is restarted, so that it does not fail hundreds of times. */
     private static final long RESTART_MILLIS = 500;
 
-    /** How long the programs may crash while the nodes start, before the run is given up. */
+    /** How long the programs may crash while the nodes start, before the lab aborts the run. */
     private static final long CRASHING_MILLIS = 4_000;
 
     private static final long PROBE_NANOS = 2_000_000_000L;
     private static final long PROBE_PAUSE_MILLIS = 100;
 
-    /** Keys that no workload uses. */
+    /** The first key for probes. No workload uses these keys. */
     private static final long PROBE_KEY = 1_000_000_000;
 
     private final Program program;
@@ -89,7 +89,7 @@ public final class ClientPrograms implements SystemClients {
         /** Why the last program failed, or "". */
         String problem = "";
 
-        /** Whether the program itself is wrong, so that another try does not help. */
+        /** Whether the program cannot start or broke the protocol, so that a retry is useless. */
         boolean isWrong;
 
         Node(String name, InetSocketAddress address) {
@@ -180,7 +180,7 @@ public final class ClientPrograms implements SystemClients {
         if (closed) {
             end(call, Ending.CLOSED_UNSENT, null, "");
         } else if (JsonOperations.request(call.invocation) == null) {
-            end(call, Ending.NOT_SUPPORTED, null, "by the protocol of clients");
+            end(call, Ending.NOT_SUPPORTED, null, "by the client protocol");
         } else {
             after(call.invocation.timeoutNanos(), () -> giveUp(call));
             ask(call, call.node);
@@ -340,7 +340,7 @@ public final class ClientPrograms implements SystemClients {
             throws BrokenProtocolException {
         if (!client.isReady) {
             if (!Init.isAnswer(message) || !message.type().equals("init_ok")) {
-                throw new BrokenProtocolException("init needs init_ok first", message);
+                throw new BrokenProtocolException("the first message must be init_ok", message);
             }
             client.isReady = true;
             node.startingCount--;
@@ -401,7 +401,7 @@ public final class ClientPrograms implements SystemClients {
         }
     }
 
-    /** Tells the user once about each problem. Texts that differ only in numbers are the same. */
+    /** Tells the user once about each problem. Texts that differ only in numbers count as one. */
     private void remark(String problem) {
         if (remarked.add(problem.replaceAll("\\d+", ""))) {
             remarks.accept("the client " + program.name() + " " + problem);
@@ -445,7 +445,8 @@ public final class ClientPrograms implements SystemClients {
     /**
      * Reads and writes at one node until both work. Returns what is wrong, or "".
      *
-     * @param refusing receives what is wrong if other nodes accept writes, but this one does not
+     * @param refusing receives a more specific message if this node refuses writes; the user sees
+     *     it only if another node works
      */
     private String probe(String node, long deadline, Map<String, String> refusing) {
         Value key = Value.of(PROBE_KEY + names().indexOf(node));

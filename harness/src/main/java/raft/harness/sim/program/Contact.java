@@ -70,7 +70,7 @@ public final class Contact {
             process.write(init.message().line());
             process.flush();
         } catch (IOException e) {
-            // The program has ended already. What it printed says more.
+            // The program has ended already. Its output, read below, shows why.
         }
         try {
             while (true) {

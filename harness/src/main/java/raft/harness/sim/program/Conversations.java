@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tests a single node: the lab plays the others and compares each answer. The files log.txt,
- * commit.txt and votes.txt have what it says.
+ * Tests a single node: the lab plays the other nodes and checks each answer. The conversations are
+ * in the files log.txt, commit.txt and votes.txt.
  */
 final class Conversations {
     private static final String NODE = "n2";
@@ -36,7 +36,7 @@ final class Conversations {
     private Conversations() {}
 
     /**
-     * Holds all conversations in a file, each with a new process.
+     * Runs all conversations of a file, each with a new process.
      *
      * @param rule name of the rule that a wrong answer breaks
      * @return the first mistake, or VALID

@@ -17,12 +17,12 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Checks whether a program has reached the end of a chapter. */
+/** Checks whether a program passes a chapter of the course. */
 public final class Course {
     private static final long RUN_MILLIS = 3_000;
     private static final int SEEDS = 40;
 
-    /** Number of seeds for each earlier chapter, so that nothing breaks on the way. */
+    /** Number of seeds for each earlier chapter, to catch regressions. */
     private static final int EARLIER_SEEDS = 4;
 
     /** What to read after a rule was broken. It never gives the solution. */
@@ -56,7 +56,7 @@ public final class Course {
     /**
      * The first failure.
      *
-     * @param scenario repeats it; null if no cluster ran
+     * @param scenario the scenario that repeats the failure; null if no cluster ran
      */
     public record Failure(Chapter chapter, Judgment judgment, @Nullable Scenario scenario) {}
 
@@ -66,7 +66,7 @@ public final class Course {
     public static String readAgain(String rule) {
         return READ_AGAIN.entrySet().stream()
                 .filter(entry -> rule.startsWith(entry.getKey()))
-                // The longest name is the most exact one.
+                // The longest prefix is the most specific one.
                 .max(Comparator.comparingInt(entry -> entry.getKey().length()))
                 .map(Map.Entry::getValue)
                 .orElse("");

@@ -9,7 +9,7 @@ final class Excerpt {
 
     private Excerpt() {}
 
-    /** Returns the beginning of a text in one line, without characters that a terminal obeys. */
+    /** Returns the beginning of a text in one line, without control characters. */
     static String of(String text) {
         String start = text.length() <= LENGTH_MAX ? text : text.substring(0, LENGTH_MAX) + "…";
         String line = start.replaceAll(ESCAPES, "").replaceAll("[\\p{Cc}\\s]+", " ").strip();

@@ -41,7 +41,7 @@ record Init(String node, List<String> nodes, long millis, long seed, boolean off
         return Message.of(CLIENT, node, body);
     }
 
-    /** Returns the message for a client of a node, which also gets the node's address. */
+    /** Returns the init message for a client program. It includes the node's address. */
     Message to(String address) {
         Message message = message();
         ObjectNode body = (ObjectNode) message.body();

@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * which is faster than passing lines between threads.
  */
 class LiveSteps implements StepNode {
-    /** Time limit for a step. Steps normally take microseconds, so a slower process hangs. */
+    /**
+     * Time limit for a step. Steps normally take microseconds, so a process that exceeds it is
+     * considered hung.
+     */
     private static final long STEP_MILLIS = 10_000;
 
     private static final long TERM_MILLIS = 2_000;

@@ -38,8 +38,9 @@ record Message(String line, String from, String to, JsonNode body) {
     /**
      * Parses a line that a program printed.
      *
-     * <p>It usually has one message. If two threads print at the same time, a line can have several
-     * messages and the next one none. Some languages begin their output with a byte order mark.
+     * <p>A line usually holds one message. If two threads print at the same time, a line can have
+     * several messages and the next one none. Some languages begin their output with a byte order
+     * mark.
      */
     static List<Message> read(String line) throws NotAMessageException {
         String text = (line.startsWith("\uFEFF") ? line.substring(1) : line).strip();

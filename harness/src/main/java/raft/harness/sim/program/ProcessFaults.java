@@ -20,8 +20,8 @@ final class ProcessFaults {
     private static final long TERM_NANOS = 2_000_000_000;
 
     /**
-     * A process is killed at its next write to disk. If it writes nothing for this long, it is
-     * killed between two steps.
+     * How long a kill may wait for the next write to disk. After that, the process is killed
+     * between two steps.
      */
     private static final long SAVE_NANOS = 300_000_000;
 

@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 /**
  * Ends every process that this lab started, even if the lab itself is killed.
  *
- * <p>Each program gets a mark, and all its descendants inherit it. The mark is a limit for the size
- * of files that is too large to matter. Unlike an environment, a process group or a parent, a
- * program does not lose it by accident. A small shell script in a session of its own waits until
- * the pipe from the lab closes, then kills all processes with the lab's marks and deletes its
- * temporary folders.
+ * <p>Each program gets a mark, and all its descendants inherit it. The mark is a file size limit
+ * that is too large to matter. A program may change its environment, process group or parent, but
+ * it does not change this limit by accident. A small shell script in a session of its own waits
+ * until the pipe from the lab closes, then kills all processes with the lab's marks and deletes the
+ * lab's temporary folders.
  */
 final class ProcessGuard {
     /** The first digits of all marks of this lab. With 8 more digits, a mark is below 2^63. */
@@ -99,7 +99,7 @@ final class ProcessGuard {
         return with(SETSID, List.of(), with(PRLIMIT, List.of("--fsize=" + mark + ":"), program));
     }
 
-    /** Returns a command that starts another one with the help of a tool, if it is installed. */
+    /** Prefixes a command with a tool and its options, if the tool is installed. */
     private static List<String> with(Path tool, List<String> options, List<String> command) {
         List<String> whole = new ArrayList<>();
         if (Files.isExecutable(tool)) {
@@ -154,14 +154,14 @@ final class ProcessGuard {
         return sentences;
     }
 
-    /** Kills a process and waits until it is gone, or until only its parent has to notice. */
+    /** Kills a process and waits a few seconds at most until it is gone. It may remain a zombie. */
     private static void end(ProcessHandle process) {
         if (process.destroyForcibly()) {
             process.onExit().completeOnTimeout(process, KILL_SECONDS, TimeUnit.SECONDS).join();
         }
     }
 
-    /** Returns the limit for the size of files that a process writes, or "". */
+    /** Returns the file size limit of a process, or "". */
     private static String fileSizeLimit(long pid) {
         try (Stream<String> limits = Files.lines(Path.of("/proc/" + pid + "/limits"))) {
             return limits.filter(line -> line.startsWith(LIMIT))

@@ -25,8 +25,8 @@ public record Program(List<String> command) {
     /**
      * Finds a program as a shell does: by its path, or by its name in PATH.
      *
-     * <p>Nodes do not run in the current folder. So an argument that names a file here is replaced
-     * by the full path of this file.
+     * <p>Nodes do not run in the current folder. So an argument that names an existing file is
+     * replaced by its full path.
      *
      * @param option the option that names the program, for error messages
      * @param bin the program, perhaps with arguments after it: {@code python3 my_raft.py}

@@ -48,7 +48,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     /** The name to which a program sends its steps. */
     static final String LAB = "lab";
 
-    /** The rule of all errors of a program that do not concern Raft. */
+    /** The rule name for errors of a program that do not concern Raft. */
     static final String RULE = "program";
 
     /** Services of Maelstrom that the lab does not have. */
@@ -288,7 +288,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     private void ask(Request request, ProgramNode node) {
         ObjectNode body = JsonOperations.request(request.invocation);
         if (body == null) {
-            throw new IllegalStateException("asked before: " + request.invocation);
+            throw new IllegalStateException("not in the protocol: " + request.invocation);
         }
         waiting.remove(request.id);
         request.id = nextMsgId++;
@@ -400,7 +400,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         }
         Request request = waiting.get(id);
         if (request == null && answeredIds.contains(id)) {
-            remark(from + " answers some requests twice, the first time request " + id);
+            remark(from + " answers some requests twice, for example request " + id);
         }
         if (request != null) {
             answeredIds.add(id);

@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 /** Runs a program many times in virtual time. Each run can be repeated from its scenario. */
 public final class ProgramRuns {
     /**
-     * How long clients wait for an answer. Only clients that give up early can write through a new
-     * leader while the old one still answers, which is when stale reads show.
+     * How long clients wait for an answer. It is short, so that clients write through a new leader
+     * while the old one still answers. Only then do stale reads show.
      */
     public static final long TIMEOUT_NANOS = 500_000_000;
 
@@ -79,8 +79,7 @@ public final class ProgramRuns {
     }
 
     /**
-     * Creates a process with its own folder, because it may outlive its cluster and the cluster's
-     * folder.
+     * Creates a process with its own folder, because the process may outlive its cluster's folder.
      */
     private StepNode apart(ProgramNode node) {
         Path folder = temporaryFolder();
@@ -97,7 +96,7 @@ public final class ProgramRuns {
         try {
             return ProcessGuard.temporaryFolder();
         } catch (IOException e) {
-            throw new UncheckedIOException("there is no room for a temporary folder", e);
+            throw new UncheckedIOException("cannot create a temporary folder", e);
         }
     }
 

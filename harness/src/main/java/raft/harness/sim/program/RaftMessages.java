@@ -19,8 +19,8 @@ import java.util.Map;
  */
 final class RaftMessages {
     /**
-     * Maximum number of remembered requests. An answer does not end a request: its duplicate can
-     * arrive later.
+     * Maximum number of remembered requests. Answered requests are kept too, because a duplicate
+     * can arrive later.
      */
     private static final int REQUESTS_MAX = 10_000;
 
@@ -132,7 +132,9 @@ final class RaftMessages {
                 : "";
     }
 
-    /** Whether a node must still know what one of its processes promised. */
+    /**
+     * Returns whether a node must still remember the promises of its process number {@code life}.
+     */
     private boolean isSame(ProgramNode node, int life) {
         return life == node.life || keepsState;
     }
@@ -173,8 +175,8 @@ final class RaftMessages {
     }
 
     /**
-     * Remembers what a follower acknowledged. A heartbeat counts only if it is late: some correct
-     * programs accept heartbeats without a look at their log.
+     * Remembers what a follower acknowledged. A heartbeat acknowledges nothing, because some
+     * correct programs accept heartbeats without checking their log.
      */
     private void accepted(ProgramNode follower, Request request, long number) {
         long term = request.body.path("term").asLong(0);
@@ -205,9 +207,8 @@ final class RaftMessages {
     }
 
     /**
-     * Checks a follower that rejects entries because the one before them is missing: it must not
-     * have acknowledged that one. If the leader names another term for that entry, the leader is
-     * wrong.
+     * Checks a follower that rejects entries: it must not have acknowledged the entry at
+     * prev_log_index. If the leader names another term for that entry, the leader is wrong.
      */
     private String rejected(
             ProgramNode follower, ProgramNode leader, Request request, JsonNode answer) {

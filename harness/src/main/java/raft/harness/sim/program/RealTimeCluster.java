@@ -27,8 +27,8 @@ public final class RealTimeCluster extends ProgramCluster {
     private static final int INCOMING_MAX = 20_000;
 
     /**
-     * A node floods the network if it sends more than this in a second, and also more than {@link
-     * #FLOOD_PER_LINE} messages for each line that it received.
+     * A node floods the network if it sends more than this many messages in a second, and also more
+     * than {@link #FLOOD_PER_LINE} messages for each line that it received.
      */
     private static final int FLOOD_PER_SECOND = 10_000;
 
@@ -40,8 +40,8 @@ public final class RealTimeCluster extends ProgramCluster {
     private static final long END_MILLIS = 1_000;
 
     /**
-     * Maximum number of lines that wait for a program. If there are more, it hangs or floods
-     * itself.
+     * Maximum number of lines that wait for a program. If there are more, the program hangs or
+     * floods itself with messages.
      */
     private static final int UNREAD_MAX = 100_000;
 
@@ -275,7 +275,7 @@ public final class RealTimeCluster extends ProgramCluster {
     private void put(Incoming what) {
         try {
             while (!closed && !incoming.offer(what, 100, TimeUnit.MILLISECONDS)) {
-                // Meanwhile the program's output pipe fills up, so the program waits too.
+                // The program's output pipe fills up, so the program waits too.
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -318,7 +318,7 @@ public final class RealTimeCluster extends ProgramCluster {
                         node
                                 + " does not read its messages: more than "
                                 + UNREAD_MAX
-                                + " wait, the last from "
+                                + " are waiting, the last from "
                                 + message.from());
             }
             life.toWrite.add(
@@ -347,8 +347,8 @@ public final class RealTimeCluster extends ProgramCluster {
     }
 
     /**
-     * Also notices that a process ended after SIGTERM, before its reader thread reports it as a
-     * crash.
+     * Returns whether the node has a process. A process that ended after SIGTERM is cleaned up
+     * here, so that its end is not reported as a crash.
      */
     @Override
     boolean isRunning(ProgramNode node) {

@@ -53,13 +53,13 @@ final class Repeated implements StepNode {
                         ProgramRuns.DIFFERENTLY
                                 + lineCount
                                 + " differently the second time: a clock, its own random numbers,"
-                                + " or the order of a hash map. First: "
+                                + " or the order of a hash map may be the cause. First: "
                                 + around(difference, before)
                                 + " Then: "
                                 + around(difference, text));
     }
 
-    /** Quotes an answer from shortly before the difference on. */
+    /** Quotes an answer, starting shortly before the difference. */
     private static String around(int difference, String text) {
         int from = difference - CONTEXT;
         return from <= 0 ? Excerpt.of(text) : "…" + Excerpt.of(text.substring(from));

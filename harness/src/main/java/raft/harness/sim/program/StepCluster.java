@@ -195,7 +195,7 @@ class StepCluster extends ProgramCluster implements Steppable {
         }
     }
 
-    /** Applies to half of all kills; the seed decides which. */
+    /** Lets half of all kills wait for the next write to disk. The seed decides which. */
     @Override
     boolean killAtSave(ProgramNode node) {
         long draw = Keyed.key(settings.seed(), Purpose.CRASH, node.number, 0, node.life);
@@ -268,7 +268,7 @@ class StepCluster extends ProgramCluster implements Steppable {
         return completion;
     }
 
-    /** Also drops events that no longer have an effect, so that no caller waits for them. */
+    /** Returns when the next event happens. Drops events that no longer have an effect first. */
     @Override
     public long nextNanos() {
         while (!agenda.isEmpty() && isStale(agenda.first().what())) {
@@ -331,8 +331,8 @@ class StepCluster extends ProgramCluster implements Steppable {
     }
 
     /**
-     * The final reads have already shown whether the cluster works again. In the course, this also
-     * says what is missing.
+     * Checks that the nodes agree, but only in the course, where an exact message helps. In other
+     * runs, the final reads are enough to show that the cluster works again.
      */
     @Override
     public void demandLiveness() {
@@ -497,7 +497,7 @@ class StepCluster extends ProgramCluster implements Steppable {
                 && agenda.add(found.at(found.timeNanos() + nanos));
     }
 
-    /** The lab does not see when a program syncs its files. */
+    /** Returns false: the lab does not see when a program syncs its files. */
     @Override
     public boolean failSync(long sequence, long faultId) {
         return false;

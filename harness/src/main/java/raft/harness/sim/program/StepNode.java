@@ -22,7 +22,7 @@ interface StepNode {
     /** Sends a line to the process and waits until it has finished its step. */
     Answer step(String line);
 
-    /** The problem of an answer that {@link #killAtSave} interrupted. */
+    /** The {@link Answer#problem} of a step that {@link #killAtSave} interrupted. */
     String KILLED = "was killed while it saved";
 
     /**

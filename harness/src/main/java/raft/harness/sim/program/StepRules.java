@@ -19,7 +19,7 @@ final class StepRules {
     /** Shorter than any election timeout of the course, and longer than its heartbeats. */
     private static final long LEADER_IS_ALIVE_MILLIS = 100;
 
-    /** By then, a new leader must have added an entry of its own term. */
+    /** Time within which a new leader must add an entry of its own term. */
     private static final long OWN_ENTRY_MILLIS = 200;
 
     private static final Set<String> TELL_TERMS =
@@ -356,8 +356,8 @@ final class StepRules {
     // ---- The end of a run ----
 
     /**
-     * Checks that the nodes agree after two seconds without faults. This says more than "the final
-     * reads were not served".
+     * Checks that the nodes agree after two seconds without faults. A failure here explains more
+     * than "the final reads were not all served".
      */
     void settled() {
         if (!isFrom(Chapter.REPLICATION) || !nodes.stream().allMatch(one -> one.state.reports())) {

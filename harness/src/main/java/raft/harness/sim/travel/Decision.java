@@ -4,11 +4,11 @@ import raft.harness.cluster.Invocation;
 import raft.harness.faults.ActiveFault;
 
 /**
- * Something that was requested from outside the simulated world, and between which two events.
+ * A request from outside the simulated world, and its position among the events.
  *
  * @param afterEvent number of events that had happened before
  * @param timeNanos time on the virtual clock
- * @param byHand whether a user requested this, and not the loaded run
+ * @param byHand true if the user requested this, false if it belongs to the loaded run
  * @param words the command as the user typed it, or "" for the loaded run
  */
 public record Decision(long afterEvent, long timeNanos, boolean byHand, String words, Act act) {

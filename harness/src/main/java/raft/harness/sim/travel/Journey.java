@@ -67,7 +67,7 @@ public record Journey(
     }
 
     /**
-     * Replays the journey. The replay continues until a second after the last decision, or until an
+     * Replays the journey. The replay continues until a second after the last decision, or until a
      * rule breaks.
      *
      * @param trace receives each event when it happens
@@ -137,7 +137,7 @@ public record Journey(
 
         @Override
         public void restarted() {
-            throw new IllegalStateException("a repetition does not go back");
+            throw new IllegalStateException("a replay never goes back in time");
         }
 
         @Override

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * One event that happened.
  *
- * @param number of the event, from 1
+ * @param number the event's number, from 1
  * @param changes what changed in the nodes
  */
 public record Moment(long number, Occurrence occurrence, List<Change> changes) {

@@ -21,8 +21,7 @@ import java.util.List;
  * A whole simulated run, recorded as everything that was requested from its cluster, and when.
  *
  * <p>Workload and fault plan are already resolved to single decisions. Repeating the decisions
- * repeats the run, event by event. Leaving out the delivery of one message does not change the
- * others.
+ * repeats the run, event by event. Dropping one message does not change the delays of the others.
  *
  * @param endNanos when the workload and the final reads were finished
  * @param digest fingerprint of all events up to that time

@@ -91,8 +91,8 @@ public final class Story {
     /**
      * Repeats a run that failed, and tells how it came about.
      *
-     * @param code the same as of the run
-     * @param untilNanos when the failure is over, if no rule breaks before
+     * @param code the code that the run used
+     * @param untilNanos virtual time at which to stop if no rule has broken by then
      */
     public static List<Line> ofViolation(Recorded run, NodeCode code, long untilNanos, int most) {
         try (Travel travel =
@@ -243,7 +243,7 @@ public final class Story {
         return -1;
     }
 
-    /** Returns what kept messages from arriving in this time, or "" if no fault did. */
+    /** Describes the fault that kept messages from arriving in this period, or returns "". */
     private String reason(String from, String to, long heardNanos, long nowNanos) {
         List<ActiveFault> active = new ArrayList<>();
         for (Decision decision : travel.decisions()) {

@@ -47,7 +47,7 @@ import java.util.function.BooleanSupplier;
  * <p>Not thread-safe. A second thread only prepares another copy of the world at an earlier event.
  */
 public final class Travel implements Cluster, Inspection, SelfChecking {
-    /** Fields of a node that that {@link Story} can explain. */
+    /** Fields of a node that {@link Story} can explain. */
     public static final List<String> FIELDS =
             List.of(
                     "role",
@@ -113,7 +113,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     /**
      * A second copy of the world at an earlier event, from which going back is faster than from the
-     * start. It may still be on its way there, and must not be used before it has arrived.
+     * start. Another thread may still be running the copy up to that event.
      *
      * @param event the last event that has happened in that copy; no decision after it has been
      *     made yet
@@ -132,8 +132,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     private sealed interface Told {
         /**
          * @param diverged value of {@link Travel#diverged} from then on
-         * @param skipped whether it was left out, see {@link Travel#isWaiting}. Another way from an
-         *     earlier moment may need it again
+         * @param skipped whether the decision was left out, see {@link Travel#isWaiting}; it may be
+         *     needed again after going back
          */
         record Decided(long afterEvent, Decision decision, boolean diverged, boolean skipped)
                 implements Told {}
@@ -219,7 +219,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         world.close();
     }
 
-    /** Closes a waypoint as soon as it has arrived. */
+    /** Closes a waypoint as soon as it has reached its event. */
     private static void forget(@Nullable Waypoint near) {
         if (near != null) {
             CompletableFuture<Void> _ = near.world.thenAccept(Steppable::close);
@@ -532,7 +532,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     /**
      * Goes to the moment after an event, backwards or forwards.
      *
-     * @param number of the event, ≥ 0
+     * @param number the event's number, ≥ 0
      * @return false if the run ends before that event
      */
     public boolean goTo(long number) {
@@ -576,7 +576,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     /**
      * Goes back to the moment after an event, before the decisions that followed it.
      *
-     * <p>A simulated world cannot be copied. So another one repeats the same way, from the start or
+     * <p>A simulated world cannot be copied. So a second world replays the run, from the start or
      * from the waypoint. Its events are already known, so they are not described and the nodes are
      * not inspected again, which saves most of the work.
      */
@@ -673,8 +673,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     }
 
     /**
-     * Returns whether this is in the past right after an event. A decision that followed the event
-     * is not.
+     * Returns whether {@code told} is already in the past right after event {@code number}.
+     * Decisions that followed that event are not.
      */
     private static boolean isBefore(Told told, long number) {
         return switch (told) {
@@ -801,7 +801,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     @Override
     public CompletableFuture<List<Transition>> transitions(
             Map<String, Transition> after, long timeoutMillis) {
-        // Callers always receive the changes of all nodes together, so the newest known one is
+        // Callers always receive the changes of all nodes together, so the highest number is
         // enough.
         long last = after.values().stream().mapToLong(Transition::number).max().orElse(0);
         List<Transition> found = new ArrayList<>();

@@ -100,7 +100,7 @@ final class Agenda {
     private Happening at(int place) {
         Happening happening = heap[place];
         if (happening == null) {
-            throw new IllegalStateException("nothing is at place " + place);
+            throw new IllegalStateException("the heap has no event at index " + place);
         }
         return happening;
     }

@@ -46,8 +46,8 @@ final class Ballots {
     private boolean mustRefuse;
 
     /**
-     * Whether the node started an election in the current step although its log never said that it
-     * is a voter, as far as the step's writes were checked.
+     * Whether the node started an election in the current step without being a voter. A later write
+     * of the same step can still make it a voter, see {@link #logMayHaveChanged}.
      */
     private boolean standsWithoutVote;
 
@@ -65,10 +65,7 @@ final class Ballots {
             return new LogEnd(log.lastIndex(), log.termAt(log.lastIndex()));
         }
 
-        /**
-         * Returns whether a node with {@code log} must not vote for a candidate with this one
-         * (§5.4.1).
-         */
+        /** Returns whether a log that ends here is less up to date than {@code log} (§5.4.1). */
         boolean isBehind(Shadow.Copy log) {
             long last = log.lastIndex();
             long lastTerm = log.termAt(last);
@@ -234,7 +231,7 @@ final class Ballots {
                                     + candidate
                                     + " in term "
                                     + state.term()
-                                    + ", which did not ask"
+                                    + " without a vote request"
                             : RaftRules.wrongVote(
                                     voter.id.name(),
                                     candidate.name(),
@@ -284,7 +281,7 @@ final class Ballots {
                             + candidate
                             + " in term "
                             + prospectiveTerm
-                            + ", although that log is behind its own, or a leader is alive");
+                            + ", although the candidate's log is behind or a leader is alive");
         }
         ofTerm[place] |= GRANTED;
     }

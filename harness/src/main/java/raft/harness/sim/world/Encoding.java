@@ -44,7 +44,7 @@ final class Encoding {
         }
     }
 
-    /** Returns what a client reads. */
+    /** Encodes and decodes a reply, as if it had crossed the network. */
     static Reply overNetwork(Reply reply) {
         ByteBuffer frame = ClientCodec.encodeAnswer(1, reply);
         frame.position(frame.position() + LENGTH_BYTES);

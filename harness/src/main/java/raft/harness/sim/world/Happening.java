@@ -3,8 +3,8 @@ package raft.harness.sim.world;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A future event of the simulation. Events are ordered by time, and those of the same time by the
- * order in which they were planned.
+ * A future event of the simulation. Events are ordered by time. Events at the same time happen in
+ * the order in which they were planned.
  *
  * @param sequence unique number in the order of planning
  * @param node the node where it happens; null if it concerns no single node

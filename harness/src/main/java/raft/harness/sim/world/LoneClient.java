@@ -23,16 +23,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A client whose keys nobody else uses, so it knows the right answer to each of its requests.
+ * A client whose keys no other client uses, so it knows the right answer to each of its requests.
  *
  * <p>It sends what no workload sends: it reads a listing page by page, acquires a lock that it
- * holds, writes to keys of another type, and uses a session that it has closed. All its writes are
- * in a session, so it can repeat a request until it gets an answer.
+ * already holds, writes to keys of another type, and uses a session that it has closed. All its
+ * writes are in a session, so it can repeat a request until it gets an answer.
  */
 final class LoneClient {
     private static final long PATIENCE_NANOS = 1_000_000_000;
 
-    /** Share of answered requests that arrive once more, in percent. */
+    /** Share of answered requests that are sent again as delayed duplicates, in percent. */
     private static final int LATE_PERCENT = 10;
 
     private static final int PAGE = 2;
@@ -67,7 +67,7 @@ final class LoneClient {
 
     private long awaitedSinceNanos;
 
-    /** An answered request that arrives once more. */
+    /** An answered request that will be sent again as a delayed duplicate. */
     private @Nullable Request last;
 
     LoneClient(SimCluster world) {
@@ -161,7 +161,7 @@ final class LoneClient {
                 world.watch.broken(
                         "answers",
                         String.format(
-                                "%s answers %s of a client that is alone on its keys with %s",
+                                "%s answers %s with %s, although no other client uses these keys",
                                 node.id, request, answer));
             }
         }
@@ -182,7 +182,7 @@ final class LoneClient {
                 };
     }
 
-    // ---- what it asks
+    // ---- Requests ----
 
     private void read(Request.Read read, Object right) {
         steps.add(new Step(() -> read, right::equals));
@@ -202,7 +202,7 @@ final class LoneClient {
                         right));
     }
 
-    /** Uses new keys and a new session. */
+    /** Plans the next round of requests, with new keys and a new session. */
     private void newRound() {
         String name = "alone-" + ++roundCount + "-";
         steps.add(

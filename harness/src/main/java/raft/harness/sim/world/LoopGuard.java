@@ -16,7 +16,7 @@ public final class LoopGuard {
 
     private LoopGuard() {}
 
-    /** Starts to count from 0, because the node begins a new step. */
+    /** Resets the counter when the node begins a new step. */
     static void reset() {
         tickCount = 0;
     }

@@ -151,7 +151,7 @@ final class Shadow {
     private final List<Entry> committed;
     private final Configuration initial;
 
-    /** All snapshots that this disk ever had. */
+    /** All snapshots that were ever saved on this disk. */
     private final List<Snapshot> saved = new ArrayList<>();
 
     /**
@@ -254,8 +254,8 @@ final class Shadow {
     }
 
     /**
-     * The end of the log on the disk that a member has lost; null if it has its own disk, or is no
-     * member any more. The other nodes reject its promises.
+     * Where this member's log ended when it lost its disk; null if it has not lost its disk, or was
+     * removed since. The other nodes reject the promises of such a member.
      */
     @Nullable LogEnd diskLostAt;
 

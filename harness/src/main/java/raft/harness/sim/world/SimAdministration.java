@@ -29,7 +29,7 @@ import java.util.function.LongConsumer;
 final class SimAdministration {
     private static final long LOOK_NANOS = 50_000_000;
 
-    /** The total time is the same as with containers. */
+    /** Gives a fault as much time to take effect as on containers. */
     private static final int LOOKS_MAX = 300;
 
     /** Number of checks until a request is repeated, because it may have been refused or lost. */
@@ -90,10 +90,10 @@ final class SimAdministration {
                             change.injected()
                                     ? command(change, command, start)
                                     : outcome(Status.INSTALLED, "nothing to heal");
-                    default -> throw new IllegalStateException("not of operators: " + action);
+                    default -> throw new IllegalStateException("not an admin request: " + action);
                 };
         if (outcome != null) {
-            // If healing was not proven, it can be tried again later.
+            // Keep the fault if its healing was not proven, so that it can be healed again.
             if (!change.injected() && outcome.status() != Status.INDETERMINATE) {
                 begun.remove(change.fault().id());
                 if (start.node != null) {
@@ -139,7 +139,7 @@ final class SimAdministration {
         if (start.node == null) {
             Configuration committed = committed();
             if (committed == null) {
-                return late(change, "no node leads");
+                return late(change, "no leader was elected");
             }
             if (committed.isVoter(node.id) || node.claimed) {
                 return outcome(Status.SKIPPED, name + " is a voter already, or about to be");
@@ -170,7 +170,7 @@ final class SimAdministration {
         if (start.node == null) {
             Configuration committed = committed();
             if (committed == null) {
-                return late(change, "no node leads");
+                return late(change, "no leader was elected");
             }
             if (!committed.isVoter(node.id)) {
                 return outcome(
@@ -299,9 +299,9 @@ final class SimAdministration {
     }
 
     /**
-     * Returns whether the leader's newest configuration has the node, or there is no leader. The
-     * committed configuration is not enough: a new leader may not know yet that the one which added
-     * the node is committed.
+     * Returns whether the leader's newest configuration contains the node, or there is no leader.
+     * The committed configuration is not enough: a new leader may not know yet that the change that
+     * added the node is committed.
      */
     private boolean isNamedByTheLeader(SimNode node) {
         SimNode leader = leader();
@@ -364,7 +364,7 @@ final class SimAdministration {
             SimNode node = world.nodeNamed(name);
             Long wanted = start.appliedIndexes.get(name);
             if (node.life == null || wanted == null) {
-                continue; // Was down when it was asked for, or is now.
+                continue; // The node is down, or was down or paused when the fault began.
             }
             if (change.step() == 0) {
                 node.operate(new Request.Admin.TakeSnapshot());
@@ -383,7 +383,7 @@ final class SimAdministration {
         if (world.leasesAreOn()) {
             return outcome(
                     Status.SKIPPED,
-                    "leases are on, and a node that may have promised one ignores a request to"
+                    "leases are on, so a node that may have granted a lease ignores a request to"
                             + " start an election; transfer leadership instead");
         }
         if (newestTerm() > start.term) {
@@ -416,7 +416,7 @@ final class SimAdministration {
         return newest;
     }
 
-    /** Returns the committed configuration that this leader knows, or null without a leader. */
+    /** Returns the committed configuration that the leader knows, or null without a leader. */
     private @Nullable Configuration committed() {
         SimNode leader = leader();
         return leader == null || leader.life == null

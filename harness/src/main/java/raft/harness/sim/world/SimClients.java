@@ -71,7 +71,7 @@ final class SimClients {
             this.late = false;
         }
 
-        /** Creates a delayed duplicate of the request that {@code sent} has now. */
+        /** Creates a delayed duplicate of the current request of {@code sent}. */
         private Op(Op sent) {
             this.startNanos = sent.startNanos;
             this.invocation = sent.invocation;

@@ -56,7 +56,7 @@ public final class SimCluster implements Steppable {
     /** Number of election timeouts for which the term of a healthy cluster must not change. */
     private static final int STEADY_TIMEOUTS = 12;
 
-    /** One message in so many is really encoded. The others are handed over as they are. */
+    /** Every n-th message on a link is encoded and decoded, to check the codec. */
     private static final int ENCODED_SHARE = 8;
 
     final SimOptions options;
@@ -373,20 +373,20 @@ public final class SimCluster implements Steppable {
         return nodeIds;
     }
 
-    /** Returns the cluster's first members. */
+    /** Returns the cluster's initial members. */
     Configuration founders() {
         return founders;
     }
 
     /**
      * Returns the configuration of a node with an empty log. Spare nodes have none: they wait to be
-     * added. A first member that has lost its disk starts as one again.
+     * added. An initial member gets the initial configuration, even after it has lost its disk.
      */
     Configuration initialConfiguration(SimNode node) {
         return founders.contains(node.id) ? founders : Configuration.NONE;
     }
 
-    /** Returns the member that is {@code steps} places after another one, in a circle. */
+    /** Returns the member {@code steps} places after {@code name}, wrapping around. */
     SimNode memberAfter(String name, int steps) {
         List<String> names = nodes();
         return memberFor(names.get((names.indexOf(name) + steps) % names.size()));
@@ -658,7 +658,7 @@ public final class SimCluster implements Steppable {
     // ---- Faults ----
 
     /**
-     * Asks the leader for a change of members, unless too many of the new voters lost their log.
+     * Asks the leader for a membership change, unless too many of the new voters lost their log.
      */
     void changeMembers(SimNode leader, Configuration now, Request.Admin change) {
         List<NodeId> voters = new ArrayList<>(now.voters());
@@ -676,8 +676,9 @@ public final class SimCluster implements Steppable {
      * Replaces the disk of a member with an empty one, unless too few intact logs would be left.
      * The operators then remove the member.
      *
-     * <p>All nodes must know all members. A node that catches up later cannot know which disk a
-     * member had, and trusts the empty one. This is a known limit of the node.
+     * <p>Does nothing unless all nodes know the newest configuration. A node that catches up later
+     * cannot know which disk a member had, so it would trust the empty one. This is a known limit
+     * of the node.
      */
     void losesDisk(SimNode node) {
         long newest = watch.membersIndex();
@@ -730,8 +731,8 @@ public final class SimCluster implements Steppable {
     }
 
     /**
-     * Starts a node unless another fault keeps it down. At random, this first flips a bit of old
-     * data on its disk. Returns the evidence.
+     * Starts a node unless another fault keeps it down. Sometimes it first flips a bit in old data
+     * on the node's disk. Returns the evidence.
      */
     String start(SimNode node) {
         if (node.isUp() || node.killCount > 0) {
@@ -841,8 +842,7 @@ public final class SimCluster implements Steppable {
         // An operator's request may still arrive and move the leadership.
         settling += options.network().slowMaxNanos() + 4 * timeout;
         waitFor(settling, () -> false);
-        // Until a leader knows that its disk has space again, it hands over to a node that has
-        // more.
+        // A leader keeps handing over its leadership until it notices that its disk has space.
         if (!waitFor(
                 RECOVERY_TIMEOUTS * timeout, () -> nodes.stream().noneMatch(SimNode::isFull))) {
             liveness("a node still says that its disk is full", RECOVERY_TIMEOUTS);
@@ -956,14 +956,14 @@ public final class SimCluster implements Steppable {
         return all;
     }
 
-    /** Returns the node with this name, or another one if it is not a voter. */
+    /** Returns the node with this name if it is a voter, otherwise some voter. */
     SimNode memberFor(String name) {
         SimNode node = nodeNamed(name);
         List<SimNode> voters = members();
         return voters.contains(node) ? node : voters.get(node.number % voters.size());
     }
 
-    /** The configuration of {@link #members}, which is cached because every request needs it. */
+    /** The configuration for which {@link #members} is cached. Every request needs that list. */
     private @Nullable Configuration membersOf;
 
     private List<SimNode> members = List.of();

@@ -28,8 +28,8 @@ import java.util.TreeSet;
  * beginning and calls {@link #completeSync} at its end. If the power is lost between the two, any
  * sectors written since the last completed fsync may survive.
  *
- * <p>An fsync with metadata or of the directory is complete at once. A power loss may undo all
- * files that were created, renamed or deleted since the last one.
+ * <p>An fsync with metadata or of the directory is complete at once. A power loss may undo the
+ * creation, renaming or deletion of any file since the last fsync of the directory.
  */
 final class SimDisk implements Disk {
     static final int SECTOR_BYTES = 512;
@@ -37,9 +37,7 @@ final class SimDisk implements Disk {
     /** Result of the methods that damage files if there is too little data yet. */
     static final String NO_DAMAGE = "has nothing to damage yet";
 
-    /**
-     * Identifies the disk. The node draws such a number at random when it starts with an empty one.
-     */
+    /** Identifies the disk. A real node picks this number at random when its disk is empty. */
     int number = 1;
 
     /** The node's small file about the other nodes. It is written at once and never lost. */
@@ -75,9 +73,7 @@ final class SimDisk implements Disk {
         byte[] bytes = new byte[0];
         int usedBytes;
 
-        /**
-         * Positions at which the remaining writes of data began, except at the start of the file.
-         */
+        /** Start positions of the writes whose data is still in the file, without position 0. */
         final ArrayList<Integer> starts = new ArrayList<>();
 
         /** Notes that data from this position on is lost, at least in part. */
@@ -106,7 +102,7 @@ final class SimDisk implements Disk {
     /** An unsynced, atomic change of one or two names, which a power loss may undo. */
     private record Rename(List<Named> names) {}
 
-    /** Returns a mark for {@link #completeSync}, which makes everything written so far durable. */
+    /** Returns a mark for all writes so far. {@link #completeSync} makes them durable. */
     long syncMark() {
         return writeCount;
     }
@@ -270,8 +266,8 @@ final class SimDisk implements Disk {
     record Loss(int writeCount, boolean torn) {}
 
     /**
-     * Simulates a power loss. A random prefix of the unsynced writes survives, and any sectors of
-     * the next write.
+     * Simulates a power loss. A random prefix of the unsynced writes survives, plus random sectors
+     * of the next write.
      */
     Loss losePower(long key) {
         int kept = unsynced.isEmpty() ? 0 : Keyed.below(key, unsynced.size() + 1);

@@ -25,16 +25,19 @@ import java.util.stream.Collectors;
 
 /**
  * Injects and heals faults in the simulation, and collects the evidence for their effect. Several
- * faults may affect the same node or link, and each is healed alone.
+ * faults may affect the same node or link, and each is healed separately.
  */
 final class SimFaults {
     /** Time between two steps of a rolling restart. */
     private static final long ROLLING_STEP_NANOS = 300_000_000;
 
-    /** How long a power loss waits for the node's next write, to happen in the middle of it. */
+    /** How long a fault waits for the node's next write or sync, in order to interrupt it. */
     private static final long WRITE_TIMEOUT_NANOS = 200_000_000;
 
-    /** With larger segments, a node would hardly start a new one within the timeout. */
+    /**
+     * A power loss waits for a new segment only if segments are at most this large. Larger ones
+     * rarely fill up within the timeout.
+     */
     private static final int SMALL_SEGMENT_BYTES = 16 << 10;
 
     /** How long a power loss waits until the node starts a new segment of its log. */
@@ -81,7 +84,7 @@ final class SimFaults {
     }
 
     /**
-     * The injection or the end of a fault.
+     * The injection or healing of a fault.
      *
      * @param injected whether the fault is injected; otherwise it is healed
      * @param step number of the step, from 0, if the fault needs several
@@ -194,7 +197,7 @@ final class SimFaults {
                 onLinks(links, active, true);
                 evidence.add(
                         links.size()
-                                + " links drop every message, every other "
+                                + " links are cut and restored in turn, every "
                                 + periodMillis / 2
                                 + " ms");
             }
@@ -291,7 +294,7 @@ final class SimFaults {
             }
             case FaultAction.Packets packets -> {
                 onLinks(packets.links(), active, false);
-                evidence.add(seen(active, "concerned") + "; no more from now on");
+                evidence.add(seen(active, "affected") + "; the links work again");
             }
             case FaultAction.Kill(List<String> names) -> release(names, evidence);
             case FaultAction.Stop(List<String> names) -> release(names, evidence);
@@ -436,7 +439,7 @@ final class SimFaults {
                     }
                 }
                 case FaultAction.PacketRate rate -> more = queued(from, to, message, rate);
-                default -> throw new IllegalStateException("not of links: " + active.fault);
+                default -> throw new IllegalStateException("not a fault of links: " + active.fault);
             }
             if (concerned) {
                 active.concernedCount++;
@@ -535,8 +538,9 @@ final class SimFaults {
     }
 
     /**
-     * Runs {@code damage} if a majority of the logs stays intact, otherwise returns null. That is
-     * unknown while a request to change the members is on its way.
+     * Runs {@code damage} if a majority of the logs stays intact, otherwise returns null. Also
+     * returns null while a node has an unread admin request, because the members may be about to
+     * change.
      */
     <T> @Nullable T damageLog(SimNode node, Supplier<T> damage) {
         if (nodes.stream().anyMatch(SimNode::hasUnreadAdminRequest)) {
@@ -555,7 +559,10 @@ final class SimFaults {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether these may become the voters. A majority of them must have an intact log. */
+    /**
+     * Returns whether these nodes may become the voters. A majority of them must have an intact
+     * log.
+     */
     boolean allowsVoters(List<NodeId> voters) {
         return damagedLogs.allow(voters.stream().map(NodeId::name).toList());
     }

@@ -50,7 +50,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A simulated machine. Its disk lasts, its process comes and goes. The process runs the node's own
+ * A simulated machine. Its disk survives restarts of its process. The process runs the node's own
  * {@link NodeCore} in virtual time. This class replaces the threads around it: the timer, the
  * writer of the log, and the thread for snapshots.
  */
@@ -71,13 +71,10 @@ final class SimNode {
 
     private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000;
 
-    /**
-     * After a crash that damaged the end of the log, so many writes are checked with {@link
-     * Survival}.
-     */
+    /** Number of syncs that {@link Survival} checks after a crash damaged the end of the log. */
     private static final int DOUBTFUL_SYNCS = 6;
 
-    /** After a segment was replaced, so many deletions of segments are checked. */
+    /** Number of segment deletions that {@link Survival} checks after a segment was replaced. */
     private static final int DOUBTFUL_DROPS = 4;
 
     final int number;
@@ -91,7 +88,7 @@ final class SimNode {
     private final Log log;
     private final int driftPpm;
 
-    /** How much faster than real time the clocks run, and since when, in both times. */
+    /** How much faster than true time the clocks run. The next two fields say since when. */
     private long ratePpm;
 
     private long rateSinceNanos;
@@ -106,8 +103,8 @@ final class SimNode {
     long extraSyncNanos;
 
     /**
-     * If not -1, the power fails in the middle of the next write, and this share of the write
-     * reaches the disk.
+     * Percentage of the next write that reaches the disk before the power fails; -1 if no power
+     * loss is planned.
      */
     int powerLostKeepingPercent = -1;
 
@@ -157,7 +154,9 @@ final class SimNode {
     /** Messages with lower sequence numbers were for the node before its disk was replaced. */
     private long wipedSequence;
 
-    /** Whether a planned fault is changing this node's membership, so that no operator does. */
+    /**
+     * Whether a planned fault is changing this node's membership. Operators then leave it alone.
+     */
     boolean claimed;
 
     /** A process, from its start to its end. */
@@ -238,7 +237,7 @@ final class SimNode {
 
     /** A request inside the node. */
     class Call extends ClientCall {
-        /** The client that waits, or null for an operator, who reads no answer. */
+        /** The workload's client that waits; null for operators and the lone client. */
         private final SimClients.@Nullable Asked asked;
 
         /** The cluster's commit index when the request arrived. */
@@ -278,7 +277,7 @@ final class SimNode {
             }
         }
 
-        /** Whether a node that stops leading must answer at once. */
+        /** Returns whether this is a client's write. A deposed leader must answer those at once. */
         boolean isWriteOfClient() {
             return asked != null && !isRead();
         }
@@ -404,7 +403,7 @@ final class SimNode {
                 + aheadNanos;
     }
 
-    /** Returns a real time at which the local clock shows at least {@code local}. */
+    /** Returns a true time at which the local clock shows at least {@code local}. */
     private long globalNanos(long local) {
         long since = local - aheadNanos - rateSinceLocalNanos;
         if (ratePpm == 0) {
@@ -417,7 +416,7 @@ final class SimNode {
     /**
      * Changes the speed of the clocks.
      *
-     * @param percent of their usual speed
+     * @param percent the new speed, in percent of the usual one
      */
     void run(int percent) {
         rateSinceLocalNanos = localNanos(world.nowNanos()) - aheadNanos;
@@ -483,7 +482,7 @@ final class SimNode {
             return false;
         } catch (DiskFailedException e) {
             if (!disk.isFaulty()) {
-                world.watch.broken("disk", id + " says that its disk fails, and it does not: " + e);
+                world.watch.broken("disk", id + " reports a failure of a healthy disk: " + e);
             }
             refusedToStart = String.valueOf(e.getMessage());
             world.log(this, NodeLog.Level.ERROR, "cannot start: " + refusedToStart);
@@ -628,7 +627,7 @@ final class SimNode {
     }
 
     /**
-     * Sends SIGTERM. A leader hands over first, so the process may go on for a while. A process
+     * Sends SIGTERM. A leader hands over first, so the process may continue for a while. A process
      * that is paused is killed.
      */
     void terminate() {
@@ -669,7 +668,7 @@ final class SimNode {
     /** Ends the process because its disk failed. Unsynced writes may be lost. */
     private void halt(Life current, IOException cause) {
         if (!disk.isFaulty()) {
-            world.watch.broken("disk", id + " says that its disk fails, and it does not: " + cause);
+            world.watch.broken("disk", id + " reports a failure of a healthy disk: " + cause);
             return;
         }
         refusedToStart = String.valueOf(cause.getMessage());
@@ -708,7 +707,7 @@ final class SimNode {
                                                 && call.request() instanceof Request.Admin);
     }
 
-    /** Returns a request that has waited for an answer for so long, or null. */
+    /** Returns a request that has waited longer than {@code nanos} for an answer, or null. */
     @Nullable Request waitingFor(long nanos) {
         Life current = life;
         if (current == null || current.unanswered.isEmpty()) {
@@ -774,7 +773,7 @@ final class SimNode {
     /**
      * Takes a message from the network.
      *
-     * @param sequence sequence number of its arrival
+     * @param sequence sequence number of the arrival event
      */
     void receive(SimNode from, Message message, long sequence) {
         Life current = life;
@@ -829,7 +828,7 @@ final class SimNode {
         arrived(current, new Call(current, request, command, asked));
     }
 
-    /** Returns whether a client accepts an answer by lease. Half of them do. */
+    /** Returns whether the next read may be served by a lease. This is true for half of them. */
     private boolean wantsLease() {
         long seed = world.options.seed();
         return Keyed.below(Keyed.key(seed, Purpose.LEASE, number, bootCount, ++readCount), 2) == 0;
@@ -844,7 +843,7 @@ final class SimNode {
         };
     }
 
-    /** An operator's request. Nobody waits for the answer. */
+    /** Takes an operator's request and discards the answer. */
     void operate(Request request, Bytes command) {
         ask(request, command, reply -> {});
     }
@@ -1010,10 +1009,10 @@ final class SimNode {
     private void planTimer(Life current) {
         long due = globalNanos(current.raft.deadlineNanos());
         if (due <= world.nowNanos()) {
-            // In reality, the node would spin. Here, time must go on.
+            // A real node would spin. Here, virtual time must advance.
             due = world.nowNanos() + SPIN_NANOS;
         }
-        // If the deadline has moved back, the earlier timer finds that out.
+        // A later deadline needs no new timer: the old timer plans one when it expires.
         if (due < current.timerNanos) {
             current.timerNanos = due;
             world.plan(due, Happening.Kind.TIMER, this, current, null, -1);
@@ -1168,7 +1167,7 @@ final class SimNode {
         }
     }
 
-    /** Plans work on snapshots. It runs in order, at the same time as writes to the log. */
+    /** Plans work on snapshots. The jobs run in order, in parallel with writes to the log. */
     private void later(Life current, Object job) {
         long start = Math.max(world.nowNanos(), current.snapshotsBusyUntilNanos);
         boolean writes =

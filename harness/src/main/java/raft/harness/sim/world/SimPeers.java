@@ -87,7 +87,7 @@ final class SimPeers {
         membersChanged();
     }
 
-    /** The next pings show which disks the members have. */
+    /** Checks the disks of all members again, as the next pings of a real node would. */
     private void membersChanged() {
         peers.values().forEach(Link::connect);
         for (int number = 0; number < greetings.length; number++) {
@@ -131,12 +131,12 @@ final class SimPeers {
         return owner.life != null && owner.life.peers == this;
     }
 
-    /** Another process has started, and this one connects to it. */
+    /** Connects to a node whose process has just started. */
     void started(SimNode node) {
         peers.values().stream().filter(link -> link.listener == node).forEach(Link::connect);
     }
 
-    /** A process has ended, and with it the connection to this one. */
+    /** Closes the connection from a node whose process has ended. */
     void ended(SimNode node) {
         if (greetings[node.number] != null) {
             greetings[node.number] = null;
@@ -163,7 +163,7 @@ final class SimPeers {
             connect();
         }
 
-        /** The handshake shows which disk the peer has. */
+        /** Simulates the handshake, which shows which disk the peer has. */
         void connect() {
             if (listener != null && listener.isUp()) {
                 diskNumber = listener.disk.number;

@@ -147,7 +147,7 @@ final class SimUpkeep {
 
     /**
      * Writes an entry that may be larger than a segment of the log or a message. It is a cas that
-     * expects a large value which no key has, so it does not change the state.
+     * expects a large value and always fails, so it does not change the state.
      */
     private void writeBulk(SimNode leader, long draw) {
         byte[] absent =

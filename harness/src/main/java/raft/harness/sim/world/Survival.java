@@ -18,7 +18,7 @@ import java.io.IOException;
  * ever hit that moment.
  */
 final class Survival {
-    /** The first occasions are all checked, later ones less and less often. */
+    /** The n-th call of {@link #perhapsLook} checks with a probability of about this number / n. */
     private static final int CHECKED_OFTEN = 12;
 
     private final SimCluster world;
@@ -31,7 +31,7 @@ final class Survival {
         this.node = node;
     }
 
-    /** Checks some of the occasions that are too frequent to check each one. */
+    /** Runs the check at random, for events that are too frequent to check every time. */
     void perhapsLook(SimNode.Life life) {
         long draw = draw();
         occasionCount++;
@@ -70,7 +70,7 @@ final class Survival {
             Recovered recovered = opened.recovered();
             return node.shadow.explains(recovered, life.writer.group())
                     ? null
-                    : "would come up with term "
+                    : "would restart with term "
                             + recovered.hardState().term()
                             + ", a log from "
                             + (recovered.baseIndex() + 1)

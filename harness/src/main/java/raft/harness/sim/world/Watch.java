@@ -39,14 +39,14 @@ final class Watch {
     private static final int LONELY_LEADER_TIMEOUTS = 7;
 
     /**
-     * What a leader believes about its followers is checked when it commits, and otherwise only
-     * once in so many steps, because that is slow. A mistake stays visible for many steps.
+     * Checking a leader's view of its followers is slow, so it is done only at commits and at every
+     * n-th event. A mistake stays visible for many steps.
      */
     private static final int LEADER_CHECKED_EVERY = 4;
 
     private static final int LONG_SUFFIX = 10;
 
-    /** Number of terms that a node may start in a row although it hears from no majority. */
+    /** Number of terms that a node may start in a row without hearing from a majority. */
     private static final int LONELY_ELECTIONS_MAX = 2;
 
     private final SimCluster world;
@@ -66,8 +66,8 @@ final class Watch {
 
     /**
      * How often each command may still be applied: once for each request that was not refused.
-     * Requests with equal commands are counted, because they cannot be told apart. Never iterated,
-     * so the order does not matter.
+     * Requests with equal commands share one count, because they cannot be told apart. Never
+     * iterated, so the order does not matter.
      */
     private final Map<Bytes, Integer> mayApply = new HashMap<>();
 
@@ -157,7 +157,7 @@ final class Watch {
     void recovered(SimNode node, Recovered recovered) {
         String unsynced = node.disk.unsyncedFile();
         if (unsynced != null) {
-            broken("durability", node.id + " builds on " + unsynced + ", which is not synced");
+            broken("durability", node.id + " relies on " + unsynced + ", which is not synced");
         }
         if (!node.shadow.explains(recovered)) {
             broken(
@@ -193,7 +193,7 @@ final class Watch {
         switch (write) {
             case LogWrite.HardState state -> {
                 if (state.term() < log.term) {
-                    broken("term", node.id + " went from term " + log.term + " back");
+                    broken("term", node.id + " went back from term " + log.term);
                 } else if (state.term() == log.term
                         && log.votedFor != null
                         && !log.votedFor.equals(state.votedFor())) {
@@ -246,11 +246,7 @@ final class Watch {
                         index >= log.base,
                         "snapshot (§7)",
                         node,
-                        () ->
-                                "goes back from a log behind "
-                                        + log.base
-                                        + " to one behind "
-                                        + index);
+                        () -> "moves its snapshot index back from " + log.base + " to " + index);
             }
             case LogWrite.Truncate(long from) -> {
                 long cut = log.lastIndex() - from + 1;
@@ -262,8 +258,8 @@ final class Watch {
                     world.census.reached(Sometimes.CONFIGURATION_CUT_OFF);
                 }
                 staysAcknowledged(node, log, from - 1);
-                // A node in an earlier term than that of the commit may still follow an old leader.
-                // The entry was committed without this node's copy.
+                // A node whose term is older than the commit may truncate the entry for an old
+                // leader. That is safe: the entry was committed without this node's copy.
                 if (from <= committed.size()
                         && log.term >= committedInTerm.get((int) from - 1)
                         && log.termAt(from) == committed.get((int) from - 1).term()) {
@@ -293,7 +289,7 @@ final class Watch {
             broken(
                     "configurations (thesis §4.1)",
                     node.id
-                            + " begins a change of the members at index "
+                            + " begins a membership change at index "
                             + entry.index()
                             + " before the previous change is committed; the commit index is "
                             + life.raft.commitIndex());
@@ -312,7 +308,7 @@ final class Watch {
                                 + lastIndex
                                 + ", but acknowledged "
                                 + acknowledged
-                                + " in this term "
+                                + " in its current term "
                                 + log.term);
     }
 
@@ -350,7 +346,7 @@ final class Watch {
                         durable.term == request.term() && node.id.equals(durable.votedFor),
                         "durable first",
                         node,
-                        () -> "asks for votes before its own is durable");
+                        () -> "asks for votes before its own vote is durable");
                 ballots.voteAsked(node, request);
             }
             case Message.AppendAccepted accepted -> {
@@ -368,7 +364,7 @@ final class Watch {
                             node.shadow.members().isVoter(to),
                             "handing over (thesis §3.10)",
                             node,
-                            () -> "asks " + to + " to take over, which is not a voter");
+                            () -> "asks the non-voter " + to + " to take over");
             case Message.PreVoteReply reply when reply.granted() ->
                     ballots.preVoteGranted(node, to, reply.prospectiveTerm());
             case Message.HeartbeatReply(long term, long round, boolean _) -> {
@@ -435,7 +431,7 @@ final class Watch {
                             shadow.lonelyElectionCount <= LONELY_ELECTIONS_MAX,
                             "liveness (thesis §9.6)",
                             node,
-                            () -> "raises the term again and again without hearing a majority");
+                            () -> "keeps raising the term without hearing from a majority");
                 } else {
                     shadow.lonelyElectionCount = 0;
                 }
@@ -618,7 +614,8 @@ final class Watch {
 
     /**
      * Checks that a leader counts only entries that a follower acknowledged in the current term
-     * (Figure 2). Since an earlier term, the follower may have truncated its log.
+     * (Figure 2). Older acknowledgements do not count: the follower may have truncated its log
+     * since.
      */
     private void counted(SimNode node, Raft raft) {
         if (raft.commitIndex() > raft.durableIndex()) {
@@ -648,7 +645,7 @@ final class Watch {
                                 + peer.id()
                                 + " up to index "
                                 + peer.matchIndex()
-                                + ", which acknowledged "
+                                + ", but that follower acknowledged only "
                                 + promised
                                 + " in term "
                                 + raft.term());
@@ -693,7 +690,7 @@ final class Watch {
                                     + entry.index()
                                     + " of term "
                                     + entry.term()
-                                    + ", which is not");
+                                    + ", which is not durable on a majority");
             require(
                     entry.kind() != Entry.Kind.COMMAND || applyOnce(entry.payload()),
                     "refused means never",
@@ -723,7 +720,7 @@ final class Watch {
                 "state machine safety (§5.4.3)",
                 node,
                 () ->
-                        "applies another entry at index "
+                        "applies a different entry at index "
                                 + entry.index()
                                 + ": term "
                                 + entry.term()
@@ -733,7 +730,7 @@ final class Watch {
                 stateHashes.get(at) == stateHash,
                 "state machine safety (§5.4.3)",
                 node,
-                () -> "has another state than the other nodes after index " + entry.index());
+                () -> "has a different state from the other nodes after index " + entry.index());
     }
 
     /**
@@ -806,7 +803,7 @@ final class Watch {
                                 + snapshot.configuration()
                                 + " of index "
                                 + snapshot.configurationIndex()
-                                + ", but committed are "
+                                + ", but the committed members are "
                                 + members
                                 + " of index "
                                 + index);
@@ -849,7 +846,7 @@ final class Watch {
         }
     }
 
-    /** Whoever stops leading owes every client that asked for a change an answer (contract 12). */
+    /** Checks that a leader that steps down answers every pending write. */
     void deposed(SimNode node, SimNode.Life life) {
         require(
                 life.core.waiting().stream()

@@ -66,7 +66,7 @@ function charts() {
     { log: true },
   );
   plot(
-    "Rate, operations a second",
+    "Rate, operations per second",
     [xs, rate(1), rate(2), unknown],
     [line("ok", "ok"), line("failed", "fail", { dash: [6, 3] }), line("unknown", "info", { dash: [2, 3] })],
   );
@@ -278,7 +278,7 @@ function scatter() {
             g.fillRect(X - size / 2, Y - size / 2, size, size);
             continue;
           }
-          // One path of thousands of shapes would be far dearer than many small ones.
+          // One path of thousands of shapes would be much slower than many small ones.
           if ((++count & 127) === 0) {
             g.fill();
             g.beginPath();
@@ -334,8 +334,8 @@ function scatter() {
   }
   host.after(keys);
 }
-/* Charts follow the view: those on the screen in the next frame, the others when they come into sight. While it moves, latencies
-     are drawn with fewer marks. */
+/* Charts follow the view. Visible charts are updated in the next frame, the others when they are scrolled into sight. While the
+     view moves, latencies are drawn with fewer marks. */
 let syncing = 0,
   moving = 0;
 const still = () => {

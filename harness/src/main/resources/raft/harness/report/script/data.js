@@ -88,7 +88,7 @@ function assignLanes() {
     }
   }
   const arrays = found.map(list => Int32Array.from(list));
-  // What never ended is drawn up to the next operation of its lane.
+  // An operation that never ended is drawn up to the next operation of its lane.
   for (const list of arrays)
     for (let j = 0; j < list.length; j++)
       if (end[list[j]] < 0) end[list[j]] = j + 1 < list.length ? start[list[j + 1]] : runEnd;

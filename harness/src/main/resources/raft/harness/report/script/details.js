@@ -1,4 +1,4 @@
-/* Details of what is under the pointer, or was selected. */
+/* Details of the selected item, and of the item under the pointer. */
 
 function hit(px, py) {
   if (px < LABEL) return null;

@@ -96,7 +96,7 @@ function drawChanges(node, row) {
 
 // ---- Messages ----
 
-/* How each purpose of a message looks. The reader can hide each of them. */
+/* The style of the arrows for each purpose of a message. The reader can hide each purpose. */
 const PURPOSES = {
   vote: { name: "votes", color: "info", dash: [], width: 1.8, shown: true },
   append: { name: "appends", color: "ok", dash: [], width: 1.1, shown: true },
@@ -104,7 +104,7 @@ const PURPOSES = {
   other: { name: "other messages", color: "text", dash: [7, 3], width: 1, shown: true },
 };
 
-/* More arrows could not be told apart, so none are drawn then. */
+/* If more messages are in view, no arrows are drawn, because they would be unreadable. */
 const MESSAGES_MAX = 700;
 const longestMessage = D.messages.reduce((most, message) => Math.max(most, message[1]), 0);
 const purposeOf = message => PURPOSES[D.messageTypes[message[4]][1]];
@@ -199,7 +199,7 @@ function messageAt(px, py) {
 
 // ---- Failures ----
 
-/* A contradiction has a line at its begin and its end. A broken rule has one line, and a ring at each node that it names. */
+/* A contradiction has a line at its start and its end. A broken rule has one line, and a ring at each node that it names. */
 function drawFailures() {
   for (const failure of failures) {
     if (failure.to < view.from || failure.from > view.to) continue;

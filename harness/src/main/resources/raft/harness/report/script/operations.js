@@ -79,7 +79,7 @@ function drawOps() {
   c.globalAlpha = 1;
   if (h >= 11 && visible < 1500) drawOpTexts(ranges, h, gap);
   if (h >= 7 && visible < 4000) {
-    // A shape beside the colour: failed has a notch, unknown an open end.
+    // Show the outcome by shape too: a failed operation has a notch, an unknown one a striped end.
     c.strokeStyle = colors.surface;
     c.lineWidth = 1.4;
     c.beginPath();

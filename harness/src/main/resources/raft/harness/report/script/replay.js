@@ -10,7 +10,7 @@ const writtenAt = new Map();
 for (let i = 0; i < N; i++)
   if (O.log && O.log[i] && outcome[i] === 1 && !brings(f(i))) writtenAt.set(O.log[i] + "/" + O.term[i], title(i));
 
-/* What a node has reported until a time. It moves forward with little work, because a replay asks for one moment after the other. */
+/* A node's reported state at one moment. Moving forward is cheap, because a replay asks for one moment after another. */
 class NodeHistory {
   constructor(node) {
     this.node = node;
@@ -48,7 +48,7 @@ class NodeHistory {
       this.last = index;
     }
   }
-  /* Returns what is known about an entry: its term, "yes" or "no" if the node has it, or "" if nobody knows. */
+  /* Returns whether the node has an entry (`has` is "yes", "no", or "" if unknown), with its term and text if they are known. */
   entry(index) {
     if (this.reportsLog && index > this.last) return { has: "no" };
     const entry = this.reportsLog ? this.entries.get(index) : undefined;
@@ -127,7 +127,7 @@ function entryRows() {
   return tableRows;
 }
 
-/* The command at an index, if a client knows it. Two clients that know different ones contradict each other. */
+/* Returns the write that was acknowledged at an index. Several writes at one index are a contradiction, and all are shown. */
 function writtenText(index) {
   const found = [...writtenAt].filter(([place]) => place.startsWith(index + "/")).map(([, text]) => text);
   return found.join(" or ");
@@ -167,9 +167,9 @@ $("moment").addEventListener("input", () => {
   fillReplay();
 });
 $("replay-unknown").textContent = !D.nodes.some(node => node.changes.length)
-  ? "? is unknown: these nodes did not report their votes, commits or logs."
+  ? "? means unknown: these nodes did not report their votes, commits or logs."
   : !nodeHistories.every(history => history.reportsLog)
-    ? "? is unknown: these nodes report what they commit, but not their other log entries."
+    ? "? means unknown: these nodes report what they commit, but not their other log entries."
     : D.nodes.some(node => node.startsLate || node.endsEarly)
-      ? "? is unknown: this page has only the changes near the " + (failures.length ? "failure." : "end.")
+      ? "? means unknown: this page has only the changes near the " + (failures.length ? "failure." : "end.")
       : "";

@@ -65,7 +65,7 @@ function test(word) {
     node(i) === word;
 }
 function step(by) {
-  if (searching) run(); // Enter was faster than the pause after typing.
+  if (searching) run(); // Enter was pressed before the delayed search ran.
   if (!matches?.length) return;
   if (matchAt < 0) {
     const from =

@@ -64,7 +64,7 @@ if (failures.length)
     ),
   );
 
-/* A button for each purpose of the run's messages hides or shows them. */
+/* One button for each purpose hides or shows its messages. */
 const usedPurposes = new Set(D.messageTypes.map(type => type[1]));
 for (const [id, purpose] of Object.entries(PURPOSES)) {
   if (!usedPurposes.has(id)) continue;
@@ -87,7 +87,7 @@ if (D.messages.length) $("messages").append(el("span", { class: "no" }, "✕ los
 else $("messages").replaceChildren("No messages between nodes were recorded in this run.");
 if (D.messagesIncomplete) {
   const [first, last] = [D.messages[0], D.messages.at(-1)].map(message => at(message[0]));
-  $("messages").append("This page has the messages from " + first + " to " + last + "; messages.jsonl has all.");
+  $("messages").append("This page has the messages from " + first + " to " + last + "; messages.jsonl has all of them.");
 }
 
 $("logs").hidden = !D.nodes.some(n => n.logs.length);

@@ -208,7 +208,7 @@ function drawOverview() {
     { y, h } = rows.over,
     X = us => LABEL + ((us - runStart) / (runEnd - runStart)) * w;
   if (!overview) {
-    // Counted once a layout: completions of each kind in every pixel.
+    // Count the completions per pixel and outcome, once for each layout.
     overview = document.createElement("canvas");
     overview.width = Math.max(1, Math.round(w));
     overview.height = h;

@@ -21,7 +21,7 @@ final class ApiVersionTest {
         "31.0.0,   1.60, 1.46, 1.46",
         "99.0.0,   2.3,  2.0,  2.0",
     })
-    void theVersionNearestToThePreferredOneIsSpoken(
+    void theVersionNearestToThePreferredOneIsChosen(
             String engine, String newest, String oldest, String agreed) throws EngineException {
         assertThat(Engine.agree(engine, newest, oldest)).hasToString(agreed);
     }
@@ -37,7 +37,7 @@ final class ApiVersionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "1", "1.2.3", "one.two", "v1.44"})
-    void somethingElseThatAnswersIsNoEngine(String newest) {
+    void serverWithAnInvalidVersionIsNotAnEngine(String newest) {
         assertThatExceptionOfType(EngineException.class)
                 .isThrownBy(() -> Engine.agree("1", newest, "1.12"))
                 .withMessageStartingWith("the server is not a Docker engine");

@@ -26,7 +26,7 @@ final class EngineTest {
     }
 
     @Test
-    void anotherHostsEngineIsNotOursToStart() {
+    void unreachableRemoteEngineSuggestsUnsettingDockerHost() {
         assertThatThrownBy(() -> Engine.connect("tcp://127.0.0.1:1"))
                 .isInstanceOf(EngineException.class)
                 .hasMessageContaining("DOCKER_HOST=tcp://127.0.0.1:1")
@@ -45,7 +45,7 @@ final class EngineTest {
     }
 
     @Test
-    void aNewEngineIsSpokenToInAVersionThatItKnows() throws IOException {
+    void aNewEngineGetsAnApiVersionThatItSupports() throws IOException {
         withEngine(
                 "{\"Version\":\"29.1.0\",\"ApiVersion\":\"1.52\",\"MinAPIVersion\":\"1.44\"}",
                 host -> {

@@ -13,7 +13,7 @@ final class PodShellTest {
     }
 
     @Test
-    void anAnswerThatHasNotArrivedWholeIsNone() {
+    void anIncompleteAnswerIsNotParsed() {
         assertThat(PodShell.parse("some outp", "@@7@@")).isNull();
         assertThat(PodShell.parse("some output\n@@7@@1", "@@7@@")).isNull();
         assertThat(PodShell.parse("late\n@@6@@0\n", "@@7@@")).isNull();

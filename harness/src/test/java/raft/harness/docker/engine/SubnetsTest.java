@@ -22,7 +22,7 @@ final class SubnetsTest {
         "10.77.1.0/24, null,           false",
         "10.77.1.0/24, 10.77.x.0/24,   false",
     })
-    void overlapIsThatOfTheShorterPrefix(String a, String b, boolean expected) {
+    void subnetsOverlapIfTheyShareTheShorterPrefix(String a, String b, boolean expected) {
         assertThat(Subnets.overlap(a, b)).isEqualTo(expected);
     }
 
@@ -76,7 +76,7 @@ final class SubnetsTest {
                 "cannot create network x (br-x): conflicts with network y (br-y) | true",
                 "permission denied | false"
             })
-    void refusalsForTakenAddressesAreToldFromOthers(String reason, boolean taken) {
+    void errorsAboutTakenAddressesAreRecognized(String reason, boolean taken) {
         assertThat(Subnets.isTaken(reason)).isEqualTo(taken);
     }
 }

@@ -63,7 +63,7 @@ final class ControlGroupTest {
     }
 
     @Test
-    void controllerOfTheFirstVersionIsBelievedWhereBothAreThere() throws IOException {
+    void firstVersionWinsIfBothExist() throws IOException {
         file("proc/4711/cgroup", "0::/abc\n4:freezer:/abc\n");
         file("sys/freezer/abc/freezer.state", "THAWED\n");
         file("sys/abc/cgroup.freeze", "1\n");
@@ -71,7 +71,7 @@ final class ControlGroupTest {
     }
 
     @Test
-    void nothingIsSaidWhereNothingIsToBeSeen() throws IOException {
+    void missingProcessOrFileGivesNoValue() throws IOException {
         assertThat(groups().text(null, Fact.FREEZER)).isEmpty();
         assertThat(groups().text(0L, Fact.FREEZER)).isEmpty();
         assertThat(groups().text(PID, Fact.FREEZER)).as("no such process").isEmpty();

@@ -106,7 +106,7 @@ final class CutRulesTest {
     }
 
     @Test
-    void globalAddressOfTheSecondFamilyIsFoundAmongOthers() {
+    void globalIpv6AddressIsFoundAmongOthers() {
         String table =
                 """
                 00000000000000000000000000000001 01 80 10 80       lo

@@ -20,7 +20,7 @@ final class PacketRulesTest {
     private static final List<Link> LINK = List.of(new Link("n1", "n2"));
 
     @Test
-    void stagesAreTheWordsOfTheProgram() {
+    void faultsBecomeArgumentsOfThePacketProgram() {
         assertThat(PacketRules.stage(new FaultAction.PacketDelay(LINK, 50, 25)))
                 .isEqualTo("delay:50:25");
         assertThat(PacketRules.stage(new FaultAction.PacketReordering(LINK, 20, 40)))

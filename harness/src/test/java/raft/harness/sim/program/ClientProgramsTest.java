@@ -25,7 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 final class ClientProgramsTest {
-    /** Keeps registers in memory. The placeholder is run for each request. */
+    /** A client that keeps registers in memory. Tests replace PLACEHOLDER with their own code. */
     private static final String CLIENT =
             """
             import json, sys, time
@@ -95,7 +95,7 @@ final class ClientProgramsTest {
     }
 
     @Test
-    void crashDuringTheRunIsToldOnceAndTheWriteMayHaveHappened() throws Exception {
+    void crashDuringTheRunIsReportedOnceAndTheWriteMayHaveHappened() throws Exception {
         try (ClientPrograms clients = clients("if body.get('value') == 98: sys.exit('no idea')")) {
             clients.awaitAnswers(20_000);
             assertThat(run(clients, "write", 1, 98).type()).isEqualTo(Type.INFO);

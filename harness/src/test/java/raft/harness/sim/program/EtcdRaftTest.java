@@ -83,7 +83,7 @@ class EtcdRaftTest {
 
     @Test
     void messagesThatLeaveBeforeTheLogIsSavedLoseAWrite() throws Exception {
-        // The log is written for three changes at once, so a kill in between loses up to two.
+        // The edit saves records in batches of three, so a kill loses up to two.
         ProgramRuns runs =
                 build(
                         "func (n *node) save(r record) {",

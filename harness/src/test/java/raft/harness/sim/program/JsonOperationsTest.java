@@ -68,7 +68,7 @@ class JsonOperationsTest {
     }
 
     @Test
-    void anAnswerOfTheWrongTypeCannotBeBelieved() {
+    void aWrongOrIncompleteAnswerIsUnintelligible() {
         assertThat(answer(asked("write", Value.of(1)), "{\"type\":\"read_ok\"}").ending())
                 .isEqualTo(Outcomes.Ending.UNINTELLIGIBLE);
         assertThat(answer(asked("read", Value.NIL), "{\"type\":\"read_ok\"}").ending())

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The starter kits pass the first chapter of the course as they are, and no other. */
+/** The unchanged starter kits pass only the first chapter of the course. */
 final class KitTest {
     private static final Path KITS = Path.of("../examples/kit");
     private static final Abilities STEPS = new Abilities(true, true, false);

@@ -43,7 +43,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void garbageIsQuotedWithoutCommandsForTheTerminal() {
+    void garbageIsQuotedWithoutEscapeSequences() {
         assertThatThrownBy(() -> read("\u001b[31mlog:\u001b[0m\u0007 started\n"))
                 .hasMessageStartingWith(
                         "printed a line that is not a message (no JSON): log: started;");

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 class ProcessGuardTest {
     /**
      * Main program of a second lab. It prints a temporary folder and the process ID of a program
-     * that it started, then waits to be killed. The program ends with its input, but leaves a child
-     * that does not have its environment.
+     * that it started, then waits to be killed. The program ends when its input is closed, but
+     * leaves a child with an empty environment.
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Program parent = Program.find("sh", List.of("-c", "env -i sleep 600 & read -r _"));

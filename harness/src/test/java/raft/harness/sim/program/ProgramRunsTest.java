@@ -57,13 +57,13 @@ class ProgramRunsTest {
         ProgramRuns runs = wrong("random.Random(seed)", "random.Random()");
 
         assertThat(runs.difference(runs.scenario(1, 3, 1_000, "register")))
-                // By chance, some nodes draw the same number twice.
+                // By chance, some nodes pick the same number twice.
                 .containsPattern("n\\d answered line \\d+ differently the second time: a clock");
     }
 
     /** Maelstrom's Python Raft has this bug. */
     @Test
-    void aLogThatIsTruncatedByOldMessagesIsFoundAndTheFileRepeatsIt() throws Exception {
+    void truncationByOldMessagesIsFoundAndTheSavedScenarioRepeatsIt() throws Exception {
         ProgramRuns runs =
                 wrong(
                         "if before + i >= len(self.log)"

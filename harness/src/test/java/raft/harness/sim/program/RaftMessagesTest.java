@@ -99,9 +99,9 @@ class RaftMessagesTest {
                                 + " its leader n1 then sent prev_log_term 2 for this index");
     }
 
-    /** The lab itself delivers such copies. The log that it shows must not shrink. */
+    /** The lab itself delivers delayed duplicates. They must not shrink the log that it shows. */
     @Test
-    void aSecondAnswerToTheSameRequestNamesTheLateCopy() {
+    void aDelayedDuplicateIsNamedAsTheCauseOfALostEntry() {
         append(1, 3, 0, 2);
         assertThat(answer(1, 3, true)).isEmpty();
         append(2, 3, 2, 3);
@@ -147,7 +147,7 @@ class RaftMessagesTest {
     }
 
     @Test
-    void answersInAnotherOrderThanTheRequestsAccuseNobody() {
+    void reorderedAnswersBreakNoRule() {
         append(1, 3, 7, 0);
         append(2, 3, 0, 7);
         assertThat(answer(2, 3, true)).isEmpty();
@@ -175,7 +175,7 @@ class RaftMessagesTest {
     }
 
     @Test
-    void messagesWithoutNumbersProveNothing() {
+    void messagesWithoutIdsProveNothing() {
         String append =
                 "{'type':'append_entries','term':3,'prev_log_index':7,'entries':[],"
                         + "'leader_commit':0}";

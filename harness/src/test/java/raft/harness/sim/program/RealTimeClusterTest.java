@@ -113,7 +113,7 @@ class RealTimeClusterTest {
                 "closes_stdout | n1 closed its output",
                 "unknown_destination | n1 sent a message to n99, which does not exist"
             })
-    void whatAProgramDoesWrongIsSaidInOneSentence(String program, String sentence)
+    void mistakeOfAProgramIsReportedInOneSentence(String program, String sentence)
             throws Exception {
         String said;
         try {

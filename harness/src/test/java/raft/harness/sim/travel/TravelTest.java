@@ -109,10 +109,7 @@ final class TravelTest {
         assertThat(witness.restarts).isEqualTo(1);
     }
 
-    /**
-     * However a user reaches an event, the world is the same, and the listener has received the
-     * same.
-     */
+    /** Every way to reach an event gives the same world and the same calls of the listener. */
     @Test
     void goingBackEndsWhereAFreshRunDoes() {
         // The run must be long enough for a waypoint to be created.
@@ -138,7 +135,7 @@ final class TravelTest {
         assertThat(goer.heard).isEqualTo(other.heard);
     }
 
-    /** The same after a user's change, when the events' numbers no longer match the loaded run. */
+    /** After a user's change, the events' numbers no longer match the loaded run. */
     @Test
     void goingBackKeepsWhatWasChangedByHand() {
         Recorded recorded = Recorded.of(Scenario.ofSeed(3, 10_000), NodeCode.right());

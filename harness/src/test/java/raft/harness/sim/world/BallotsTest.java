@@ -20,7 +20,7 @@ import raft.harness.sim.SimOptions;
 import java.util.List;
 import java.util.Objects;
 
-/** The rules of elections accuse a wrong node, and no right one. */
+/** The election rules report a faulty node, but never a correct one. */
 final class BallotsTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");
@@ -77,7 +77,7 @@ final class BallotsTest {
                 .contains("up-to-date (§5.4.1): n3 asks for votes with a log up to 2 of term 1");
     }
 
-    /** Node n3 is a learner by its log, and its leader asks it to take over. */
+    /** Node n3 is a learner according to its log, and its leader asks it to take over. */
     private void learnerTakesOver() {
         write(new LogWrite.Append(List.of(entry(1, withN3(false)))));
         ballots.stepBegins(node, raft, 0, List.of());
