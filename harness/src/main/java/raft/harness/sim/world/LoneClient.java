@@ -6,13 +6,14 @@ import raft.base.Bytes;
 import raft.base.Refusal;
 import raft.client.ClientCodec;
 import raft.client.Consistency;
+import raft.client.ProtocolException;
 import raft.client.Reply;
 import raft.client.Request;
 import raft.client.Result;
 import raft.core.Effect.RoleName;
+import raft.core.Entry;
 import raft.harness.sim.Keyed;
 import raft.harness.sim.Keyed.Purpose;
-import raft.kv.KeyValueStore;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -56,6 +57,9 @@ final class LoneClient {
     private long session;
     private long sequence;
     private long token;
+
+    /** Log index of the last successful request in the session. */
+    private long usedIndex;
 
     /** The request that has no answer yet. */
     private @Nullable Request open;
@@ -155,6 +159,9 @@ final class LoneClient {
             awaited = 0;
             return;
         }
+        if (reply instanceof Reply.Ok ok && !request.isRead()) {
+            usedIndex = ok.logIndex();
+        }
         if (!steps.removeFirst().right.test(answer)) {
             steps.clear(); // Begins again with new keys.
             if (answer != Refusal.SESSION_EXPIRED || !mayBeEvicted()) {
@@ -169,8 +176,34 @@ final class LoneClient {
         last = Keyed.below(Keyed.part(draw(), 2), 100) < LATE_PERCENT ? request : null;
     }
 
+    /**
+     * Returns whether enough other sessions were used after this one. The store's limit need not be
+     * exact, so half of it is enough.
+     */
     private boolean mayBeEvicted() {
-        return world.options.upkeep().sessionCountMax() < KeyValueStore.SESSION_COUNT_MAX;
+        List<Entry> log = world.watch.committed();
+        long otherCount =
+                log.subList((int) Math.min(usedIndex, log.size()), log.size()).stream()
+                        .filter(entry -> entry.kind() == Entry.Kind.COMMAND)
+                        .mapToLong(LoneClient::sessionOf)
+                        .filter(id -> id != 0 && id != session)
+                        .distinct()
+                        .count();
+        return otherCount >= world.options.upkeep().sessionCountMax() / 2;
+    }
+
+    /** Returns the session that a command opens or uses, or 0. */
+    private static long sessionOf(Entry entry) {
+        try {
+            return switch (ClientCodec.decodeCommand(entry.payload())) {
+                case Request.Session.Register() -> entry.index();
+                case Request.Session.KeepAlive(long id) -> id;
+                case Request.InSession write -> write.session();
+                default -> 0;
+            };
+        } catch (ProtocolException e) {
+            return 0;
+        }
     }
 
     /** Returns whether the same request may succeed later. */

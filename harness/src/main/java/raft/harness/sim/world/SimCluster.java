@@ -59,6 +59,12 @@ public final class SimCluster implements Steppable {
     /** Every n-th message on a link is encoded and decoded, to check the codec. */
     private static final int ENCODED_SHARE = 8;
 
+    /**
+     * In runs with operators, so many requests to take over are slow. They are rare, and dangerous
+     * only if they come late.
+     */
+    private static final int SLOW_HANDOVER_PERMILLE = 400;
+
     final SimOptions options;
     final Watch watch;
     final Census census = new Census();
@@ -473,7 +479,12 @@ public final class SimCluster implements Steppable {
     private void deliver(
             SimNode from, SimNode receiver, Message message, long draw, long lateNanos) {
         var model = options.network();
-        boolean slow = Keyed.permille(Keyed.part(draw, 4), model.slowPermille());
+        boolean isHandover =
+                message instanceof Message.TimeoutNow && options.upkeep().pauseNanos() > 0;
+        boolean slow =
+                Keyed.permille(
+                        Keyed.part(draw, 4),
+                        isHandover ? SLOW_HANDOVER_PERMILLE : model.slowPermille());
         long most = slow ? model.slowMaxNanos() : model.maxNanos();
         long delay = Keyed.between(draw, model.minNanos(), most);
         arrive(from, receiver, message, nowNanos + lateNanos + delay);

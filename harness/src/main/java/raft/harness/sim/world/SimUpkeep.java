@@ -1,7 +1,10 @@
 package raft.harness.sim.world;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.base.Bytes;
 import raft.client.ClientCodec;
+import raft.client.Reply;
 import raft.client.Request;
 import raft.core.Configuration;
 import raft.core.Effect.RoleName;
@@ -34,12 +37,17 @@ final class SimUpkeep {
         /** A large entry. */
         BULK,
         /** The removal of members that have lost their disk. */
-        REMOVE_LOST
+        REMOVE_LOST,
+        /** The removal of the node that did not take over the leadership in time. */
+        REMOVE_SLOW
     }
 
     private final SimCluster world;
     private long actCount;
     private long bulkCount;
+
+    /** The last node that did not take over the leadership in time. */
+    private @Nullable SimNode slow;
 
     SimUpkeep(SimCluster world) {
         this.world = world;
@@ -110,6 +118,10 @@ final class SimUpkeep {
             planBulk();
             return;
         }
+        if (act == Act.REMOVE_SLOW) {
+            leaders.forEach(this::removeSlow);
+            return;
+        }
         actCount++;
         long draw = draw();
         if (!up.isEmpty()) {
@@ -130,7 +142,7 @@ final class SimUpkeep {
                 // on its own.
                 SimNode to =
                         world.leasesAreOn() ? world.nodeList().get(world.slowestNumber()) : anyone;
-                leader.operate(new Request.Admin.TransferLeadership(to.id.name()));
+                transfer(leader, to);
             }
             case 4 -> {
                 if (!anyone.claimed) {
@@ -142,6 +154,34 @@ final class SimUpkeep {
                     change(leader, anyone.id, draw);
                 }
             }
+        }
+    }
+
+    /**
+     * Transfers the leadership, and removes the target if it does not take over in time. The
+     * leader's request can then reach a node that is not a voter any more.
+     */
+    private void transfer(SimNode leader, SimNode to) {
+        leader.ask(
+                new Request.Admin.TransferLeadership(to.id.name()),
+                Bytes.EMPTY,
+                reply -> {
+                    if (reply instanceof Reply.Unknown) {
+                        slow = to;
+                        world.plan(
+                                world.nowNanos(),
+                                Happening.Kind.UPKEEP,
+                                null,
+                                null,
+                                Act.REMOVE_SLOW,
+                                -1);
+                    }
+                });
+    }
+
+    private void removeSlow(SimNode leader) {
+        if (slow != null && !slow.claimed && leader.shadow.members().isVoter(slow.id)) {
+            change(leader, slow.id, draw());
         }
     }
 

@@ -437,6 +437,14 @@ final class Watch {
                 }
             }
             case FOLLOWER -> {
+                // A voter has just acknowledged the leader's removal, so there is a successor.
+                require(
+                        !transition.reason().contains("not a voter")
+                                || shadow.askedToTakeOverNanos == world.nowNanos(),
+                        "handing over (thesis §3.10)",
+                        node,
+                        () -> "leaves the cluster and asks nobody to take over");
+
                 if (transition.from() == RoleName.LEADER
                         && transition.leader() == null
                         && contactNanos(node) > world.options.electionTimeoutNanos()) {
