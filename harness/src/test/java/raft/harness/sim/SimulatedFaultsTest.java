@@ -3,6 +3,7 @@ package raft.harness.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,6 +14,9 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
@@ -27,14 +31,18 @@ final class SimulatedFaultsTest {
 
     private static SimRun.Result run(FaultKind kind, int seconds) {
         PlannedFault fault = new PlannedFault(1, kind, 3_000, (seconds - 2) * 1_000L, NODES);
+        return run(NodeCode.right(), seconds, fault);
+    }
+
+    private static SimRun.Result run(NodeCode code, int seconds, PlannedFault... faults) {
         return SimRun.run(
                 new Scenario(
                         SimOptions.defaults(7, 5).calm(),
-                        new FaultPlan(List.of(fault)),
+                        new FaultPlan(List.of(faults)),
                         seconds * 1_000_000_000L,
                         100,
                         10),
-                NodeCode.right(),
+                code,
                 null);
     }
 
@@ -106,6 +114,36 @@ final class SimulatedFaultsTest {
             case PARTITION_FLAPPING -> assertThat(share).as(evidence).isBetween(0.02, 0.7);
             default -> assertThat(share).as(evidence).isEqualTo(1);
         }
+    }
+
+    @Test
+    void clockStaysRightIfAJumpIsHealedAfterAReset() {
+        SimRun.Result result =
+                run(
+                        NodeCode.right(),
+                        5,
+                        new PlannedFault(1, FaultKind.CLOCK_JUMP, 1_000, 4_000, NODES),
+                        new PlannedFault(2, FaultKind.CLOCK_RESET, 2_000, 3_000, NODES));
+        assertThat(evidence(ends(result, "heal").getLast())).contains("wrong by 0 ms");
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = FaultKind.class,
+            names = {"KILL_ONE", "DISK_LOST_WRITES"})
+    void nodeThatEndsIsRecordedAsDown(FaultKind kind, @TempDir Path folder) throws IOException {
+        NodeLogFiles files = new NodeLogFiles(folder);
+        NodeCode recorded =
+                NodeCode.right()
+                        .around(
+                                cluster -> {
+                                    cluster.nodeLog(files);
+                                    return cluster;
+                                });
+        run(recorded, 5, new PlannedFault(1, kind, 2_000, 3_000, NODES));
+        assertThat(Files.readString(folder.resolve("raft.jsonl")))
+                .as("a node is down in the third second")
+                .containsPattern("\"millis\":2[0-9]{3},.*is no longer running");
     }
 
     @Test

@@ -427,7 +427,8 @@ public final class SimCommand implements Runnable {
             mixinStandardHelpOptions = true,
             header = "Measure how many planted bugs are found",
             description = {
-                "Measure how many planted bugs are found, and check that harmless edits of the node are not reported."
+                "Measure how many planted bugs are found, and check that harmless edits of the node"
+                        + " are not reported."
             },
             footer = {
                 "Examples:",

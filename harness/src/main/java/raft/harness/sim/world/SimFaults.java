@@ -214,7 +214,7 @@ final class SimFaults {
             case FaultAction.RollingRestart(List<String> names) -> {
                 return roll(change, named(names), evidence);
             }
-            case FaultAction.ClockJump jump -> clockJump(jump, jump.offsetMillis(), evidence);
+            case FaultAction.ClockJump jump -> clockJump(jump, true, evidence);
             case FaultAction.ClockStrobe strobe -> {
                 for (SimNode node : named(strobe.nodes())) {
                     node.strobes.add(strobe);
@@ -233,8 +233,7 @@ final class SimFaults {
             }
             case FaultAction.ClockReset(List<String> names) -> {
                 for (SimNode node : named(names)) {
-                    node.wallOffsetMillis = 0;
-                    node.strobes.clear();
+                    node.resetWallClock();
                     evidence.add(node.id + "'s wall clock is right");
                 }
             }
@@ -302,7 +301,7 @@ final class SimFaults {
                     release(names, evidence);
             case FaultAction.Pause(List<String> names) ->
                     named(names).forEach(node -> evidence.add(SimCluster.pause(node, -1)));
-            case FaultAction.ClockJump jump -> clockJump(jump, -jump.offsetMillis(), evidence);
+            case FaultAction.ClockJump jump -> clockJump(jump, false, evidence);
             case FaultAction.ClockStrobe strobe -> {
                 for (SimNode node : named(strobe.nodes())) {
                     node.strobes.remove(strobe);
@@ -507,13 +506,17 @@ final class SimFaults {
         return Status.INSTALLED;
     }
 
-    private void clockJump(FaultAction.ClockJump jump, long millis, List<String> evidence) {
+    private void clockJump(FaultAction.ClockJump jump, boolean begins, List<String> evidence) {
         for (SimNode node : named(jump.nodes())) {
-            node.wallOffsetMillis += millis;
+            if (begins) {
+                node.jumps.add(jump);
+            } else {
+                node.jumps.remove(jump);
+            }
             evidence.add(
                     node.id
                             + "'s wall clock is wrong by "
-                            + node.wallOffsetMillis
+                            + node.wallErrorMillis()
                             + " ms; its monotonic clock is right");
         }
     }

@@ -94,8 +94,8 @@ final class SimNode {
     private long rateSinceNanos;
     private long rateSinceLocalNanos;
 
-    /** Error of the wall clock. Raft does not use that clock. */
-    long wallOffsetMillis;
+    /** The active faults of the wall clock. Raft does not use that clock. */
+    final List<FaultAction.ClockJump> jumps = new ArrayList<>();
 
     final List<FaultAction.ClockStrobe> strobes = new ArrayList<>();
 
@@ -433,13 +433,20 @@ final class SimNode {
         if (ratePpm != driftPpm) {
             run(100);
         }
-        wallOffsetMillis = 0;
+        resetWallClock();
+    }
+
+    void resetWallClock() {
+        jumps.clear();
         strobes.clear();
     }
 
     /** Returns the wall clock's error now, from jumps and strobes together. */
     long wallErrorMillis() {
-        long millis = wallOffsetMillis;
+        long millis = 0;
+        for (FaultAction.ClockJump jump : jumps) {
+            millis += jump.offsetMillis();
+        }
         for (FaultAction.ClockStrobe strobe : strobes) {
             boolean forth =
                     world.nowNanos() / 1_000_000 % strobe.periodMillis()
@@ -596,12 +603,12 @@ final class SimNode {
         if (ended == null) {
             return;
         }
-        life = null;
-        changes.died();
-        shadow.died(ended.writer.group());
         if (losesPower) {
             lost(disk.losePower(key));
         }
+        life = null;
+        changes.died();
+        shadow.died(ended.writer.group());
         endConnections(ended);
     }
 
@@ -614,15 +621,12 @@ final class SimNode {
     SimDisk.@Nullable Loss lostPower(int keptPercent) {
         SimDisk.Loss before = loss;
         loss = null;
-        Life ended = life;
-        if (ended == null) {
+        if (life == null) {
             return before;
         }
-        life = null;
-        shadow.died(ended.writer.group());
         SimDisk.Loss now = disk.losePowerKeeping(keptPercent);
         lost(now);
-        endConnections(ended);
+        die(false, 0);
         return now;
     }
 
