@@ -46,7 +46,7 @@ public final class HistoryIndex implements AutoCloseable {
     private static final long SMALL_FILE_BYTES = 1 << 20;
 
     private static final int MAGIC = 0x524c4849; // "RLHI"
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final int WARNINGS_MAX = 20;
 
     /**

@@ -1,6 +1,7 @@
 package raft.checker.history;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -20,7 +21,10 @@ final class Json {
         }
     }
 
-    /** Reads a value. An object becomes a Seq of [name, value] pairs. */
+    /**
+     * Reads a value. An object becomes a Seq of [name, value] pairs. They are sorted by name, so
+     * that equal objects become equal values.
+     */
     static Value value(Cursor in) throws HistoryFormatException {
         skipSpace(in);
         char c = in.peek();
@@ -76,6 +80,7 @@ final class Json {
             pairs.add(Value.of(Value.of(name), value(in)));
         }
         in.leave();
+        pairs.sort(Comparator.comparing(pair -> ((Value.Seq) pair).values().getFirst().toString()));
         return new Value.Seq(pairs);
     }
 

@@ -92,6 +92,13 @@ class HistoryFilesTest {
     }
 
     @Test
+    void orderOfAnObjectsMembersDoesNotMatter() throws IOException {
+        String line = "{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":";
+        assertThat(HistoryReader.event(line + "{\"b\":2,\"a\":{\"y\":1,\"x\":0}}}"))
+                .isEqualTo(HistoryReader.event(line + "{\"a\":{\"x\":0,\"y\":1},\"b\":2}}"));
+    }
+
+    @Test
     void tornLastLineIsLeftOutWithAWarning() throws IOException {
         Path file = folder.resolve("torn.jsonl");
         var history =
