@@ -2,10 +2,13 @@ package raft.checker.history;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -18,12 +21,14 @@ import java.util.function.Consumer;
  * null or negative, or if the output has "unknown": true.
  *
  * <p>The input may also be {@code {"op": "cas", "expected": 1, "new": 2}}, or have the fields
- * {@code f} and {@code value} of the lab's own format. The output may be just the value. A cas
- * whose output has {@code "ok": false} did not find the expected value.
+ * {@code f} and {@code value} of the lab's own format. The output may be just the value, unless
+ * that is an object. A cas whose output has {@code "ok": false} did not find the expected value,
+ * and such an acquire or release had no effect.
  */
 final class OperationsJson {
     private static final List<String> NUMBERED_KV = List.of("get", "put", "append");
     private static final List<String> NUMBERED_REGISTER = List.of("read", "write", "cas");
+    private static final Set<String> LOCKING = Set.of("acquire", "release");
 
     /**
      * Sorts by time. At equal times, calls come before returns, so that their operations count as
@@ -36,6 +41,9 @@ final class OperationsJson {
 
     private final Cursor in;
     private final Consumer<HistoryEvent> events;
+
+    /** The process for the lock operations of each "clientId". */
+    private final Map<Value, Long> lockProcesses = new HashMap<>();
 
     /**
      * @param events receives the events in the order of the file, not sorted by time
@@ -88,9 +96,16 @@ final class OperationsJson {
         if (in.peek() != '{') {
             throw in.error("an operation was expected, not " + in.here());
         }
-        List<Value> map = pairs(Json.value(in));
+        List<Value> map = new ArrayList<>();
+        // Objects and lists both become Seqs, so only the text shows which one the output is.
+        boolean outputIsObject = false;
+        for (boolean more = Json.open(in); more; more = Json.more(in, '}')) {
+            String name = Json.name(in);
+            outputIsObject |= name.equalsIgnoreCase("output") && in.peek() == '{';
+            map.add(Value.of(Value.of(name), Json.value(in)));
+        }
         Value input = field(map, "input");
-        Value output = field(map, "output");
+        Value output = orNil(field(map, "output"));
         if (input == null) {
             throw in.errorAt(at, "this operation has no \"input\"");
         }
@@ -103,39 +118,54 @@ final class OperationsJson {
             throw in.errorAt(at, "this operation returns before it is called");
         }
         List<Value> asked = pairs(input);
-        List<Value> answer = output == null ? List.of() : pairs(output);
+        List<Value> answer =
+                outputIsObject ? pairs(output) : List.of(Value.of(Value.of("value"), output));
         String f = function(at, asked);
+        long process = process(at, number, f, map);
         Value key = orNil(field(asked, "key"));
         Value argument = argument(f, asked);
-        boolean unknown = end < 0 || isTrue(field(answer, "unknown"));
-        events.accept(event(call, number, HistoryEvent.Type.INVOKE, f, key, argument, null));
+        events.accept(event(call, process, HistoryEvent.Type.INVOKE, f, key, argument, null));
         if (end < 0) {
             return;
         }
-        Value success = field(answer, "ok") == null ? output : field(answer, "ok");
-        boolean refused =
-                f.equals("cas") && success instanceof Value.Bool(boolean succeeded) && !succeeded;
+        boolean denied = isFalse(outputIsObject ? field(answer, "ok") : output);
+        boolean refused = denied && f.equals("cas");
         var type =
-                unknown
+                isTrue(field(answer, "unknown"))
                         ? HistoryEvent.Type.INFO
-                        : refused ? HistoryEvent.Type.FAIL : HistoryEvent.Type.OK;
-        boolean learns = f.equals("read") || f.equals("get") || f.equals("dequeue");
-        Value learnt = learns && !unknown ? answered(output, answer) : argument;
+                        : refused || (denied && LOCKING.contains(f))
+                                ? HistoryEvent.Type.FAIL
+                                : HistoryEvent.Type.OK;
+        Value value = type == HistoryEvent.Type.OK ? result(at, f, argument, answer) : argument;
         events.accept(
                 event(
                         end,
-                        number,
+                        process,
                         type,
                         f,
                         key,
-                        learnt,
+                        value,
                         refused ? HistoryEvent.COMPARE_FAILED : null));
     }
 
     /**
-     * Gives each operation its own process, because the operations of a Porcupine client may
-     * overlap.
+     * Returns the operation's number as its process, because the operations of a Porcupine client
+     * may overlap. But a lock must know its holder, so all lock operations of a client get the
+     * number of the first one. The checker refuses the history if they overlap.
      */
+    private long process(int at, long number, String f, List<Value> operation)
+            throws HistoryFormatException {
+        if (!LOCKING.contains(f)) {
+            return number;
+        }
+        Value client = orNil(field(operation, "clientId"));
+        if (client instanceof Value.Nil) {
+            throw in.errorAt(
+                    at, "this " + f + " has no \"clientId\", so the lock's holder is unknown");
+        }
+        return lockProcesses.computeIfAbsent(client, first -> number);
+    }
+
     private static HistoryEvent event(
             long nanos,
             long process,
@@ -147,13 +177,35 @@ final class OperationsJson {
         return new HistoryEvent(0, nanos, process, type, f, key, value, null, error, 0, 0);
     }
 
-    private static Value answered(@Nullable Value output, List<Value> answer) {
-        Value value = field(answer, "value");
-        if (value != null) {
-            boolean absent = field(answer, "exists") instanceof Value.Bool(boolean is) && !is;
-            return absent ? Value.NIL : value;
+    /** Returns the value of a successful operation's completion, as the models expect it. */
+    private Value result(int at, String f, Value argument, List<Value> answer)
+            throws HistoryFormatException {
+        return switch (f) {
+            case "read", "lease-read", "stale-read", "keys", "get", "dequeue", "acquire", "echo" ->
+                    answered(at, answer);
+            case "increment" -> {
+                Value total = answered(at, answer);
+                yield argument instanceof Value.Int && total instanceof Value.Int
+                        ? Value.of(argument, total)
+                        : total;
+            }
+            // A versioned register answers [new version, value].
+            case "write" ->
+                    argument instanceof Value.Seq
+                                    && field(answer, "value") instanceof Value.Seq versioned
+                            ? versioned
+                            : argument;
+            default -> argument;
+        };
+    }
+
+    private Value answered(int at, List<Value> answer) throws HistoryFormatException {
+        // Go may omit an empty value, but an object with only other names hides its result.
+        if (!answer.isEmpty() && first(answer, "value", "exists", "ok", "unknown") == null) {
+            throw in.errorAt(
+                    at, "the output is an object without \"value\"; write {\"value\": RESULT}");
         }
-        return output == null || !answer.isEmpty() ? Value.NIL : output;
+        return isFalse(field(answer, "exists")) ? Value.NIL : orNil(field(answer, "value"));
     }
 
     private String function(int at, List<Value> input) throws HistoryFormatException {
@@ -205,6 +257,10 @@ final class OperationsJson {
 
     private static boolean isTrue(@Nullable Value value) {
         return value instanceof Value.Bool(boolean truth) && truth;
+    }
+
+    private static boolean isFalse(@Nullable Value value) {
+        return value instanceof Value.Bool(boolean truth) && !truth;
     }
 
     private static Value orNil(@Nullable Value value) {
@@ -285,7 +341,12 @@ final class OperationsJson {
         out.append('}');
         if (end != null && end.type() != HistoryEvent.Type.INFO) {
             out.append(",\"return\":").append(end.index()).append(",\"output\":{\"value\":");
-            Json.write(out, end.value());
+            // An increment's completion may only repeat the amount, which would be read as a total.
+            boolean noTotal =
+                    call.f().equals("increment")
+                            && call.value() instanceof Value.Int
+                            && end.value() instanceof Value.Int;
+            Json.write(out, noTotal ? Value.NIL : end.value());
             out.append(",\"ok\":").append(!refused).append('}');
         }
         out.append('}');

@@ -396,6 +396,83 @@ class HistoryFilesTest {
         }
     }
 
+    @Test
+    void porcupinesOutputMayBeAList() throws IOException {
+        String appends =
+                """
+                {"call":0, "return":1, "input":{"op":"append", "value":1}}
+                {"call":2, "return":3, "input":{"op":"append", "value":2}}
+                {"call":4, "return":5, "input":{"op":"read"}, "output":
+                """;
+        assertThat(isValid(appends + "[1,2]}")).isTrue();
+        assertThat(isValid(appends + "{\"value\":[1,2]}}")).isTrue();
+        assertThat(isValid(appends + "[2,1]}")).isFalse();
+        reads(appends + "{\"list\":[1,2]}}", ":3:1: the output is an object without \"value\"");
+    }
+
+    @Test
+    void porcupinesLocksHaveHoldersAndTokens() throws IOException {
+        String lock =
+                """
+                {"clientId":7, "call":0, "return":1, "input":{"op":"acquire"}, "output":5}
+                {"clientId":8, "call":2, "return":3, "input":{"op":"acquire"}, "output":false}
+                {"clientId":7, "call":4, "return":5, "input":{"op":"release"}}
+                {"clientId":8, "call":6, "return":7, "input":{"op":"acquire"}, "output":6}
+                """;
+        assertThat(isValid(lock)).isTrue();
+        assertThat(isValid(lock.replace("\"output\":6", "\"output\":4"))).isFalse();
+        assertThat(isValid(lock.replace("7, \"call\":4", "8, \"call\":4"))).isFalse();
+        reads(lock.replace("\"clientId\":8,", ""), ":2:1: this acquire has no \"clientId\"");
+        assertThatThrownBy(() -> isValid(lock.replace("\"return\":1,", "")))
+                .hasMessageContaining("starts an operation before its previous one has ended");
+    }
+
+    @Test
+    void porcupinesIncrementsHaveTotals() throws IOException {
+        String increments =
+                """
+                {"call":0, "return":1, "input":{"op":"increment"}, "output":1}
+                {"call":2, "return":3, "input":{"op":"increment", "value":2}, "output":3}
+                """;
+        assertThat(isValid(increments)).isTrue();
+        assertThat(isValid(increments.replace("\"output\":1", "\"output\":2"))).isFalse();
+        assertThat(isValid(increments.replace("\"output\":3", "\"output\":2"))).isFalse();
+
+        // The completion of an increment may repeat the amount. That is not a total.
+        Path file = folder.resolve("amounts");
+        Files.writeString(file, "0 :invoke :increment 2\n0 :ok :increment 2\n".repeat(2));
+        assertThat(isValid(OperationsJson.write(HistoryFormat.read(file, w -> {})))).isTrue();
+    }
+
+    @Test
+    void porcupinesFormatKeepsTheVerdictOfEveryModel() throws IOException {
+        for (Model model : Samples.models()) {
+            for (long seed = 0; seed < 10; seed++) {
+                var history =
+                        new History(HEADER, Samples.history(model, new SplittableRandom(seed), 8));
+                assertThat(isValid(operations(OperationsJson.write(history)), model))
+                        .as("%s seed %d", model.name(), seed)
+                        .isEqualTo(isValid(history, model));
+            }
+        }
+    }
+
+    private History operations(String text) throws IOException {
+        Path file = Files.writeString(Files.createTempFile(folder, "operations", ""), text);
+        return HistoryFormat.read(file, HistoryFormat.OPERATIONS_JSON, w -> {});
+    }
+
+    private boolean isValid(String text) throws IOException {
+        History history = operations(text);
+        return isValid(history, Models.named(history.header().model()));
+    }
+
+    private static boolean isValid(History history, Model model) {
+        Verdict verdict = Checker.check(history, model, Budget.DEFAULT);
+        assertThat(verdict).isNotInstanceOf(Verdict.Unknown.class);
+        return verdict instanceof Verdict.Valid;
+    }
+
     /** A cas from 1 to 2 was refused, but the register held 1 before and after it. */
     private static final String LOG =
             """
