@@ -90,12 +90,14 @@ public final class HistoryIndex implements AutoCloseable {
     }
 
     /**
-     * Opens a history of any known format.
+     * Opens a history of any known format. Only JSON Lines without gzip or a byte order mark are
+     * indexed in place. Any other file is read into memory, and an unreadable line is an error.
      *
      * @throws IOException if the file is missing or is not a history
      */
     public static HistoryIndex open(Path history) throws IOException {
-        if (HistoryFormat.detect(history) != HistoryFormat.JSON_LINES) {
+        if (HistoryFormat.detect(history) != HistoryFormat.JSON_LINES
+                || !HistoryText.isPlain(history)) {
             List<String> warnings = new ArrayList<>();
             return of(HistoryFormat.read(history, warnings::add), warnings);
         }

@@ -29,6 +29,8 @@ final class HistoryText implements Closeable {
     static final int LONGEST = 64 << 20;
 
     private static final int BUFFER_BYTES = 1 << 16;
+    private static final int[] GZIP = {0x1f, 0x8b};
+    private static final int[] BYTE_ORDER_MARK = {0xef, 0xbb, 0xbf};
 
     private final String file;
     private final BufferedReader reader;
@@ -56,6 +58,13 @@ final class HistoryText implements Closeable {
         reader = new BufferedReader(new InputStreamReader(withoutMark(bytes), decoder));
     }
 
+    /** Returns whether a file is not packed and has no byte order mark. */
+    static boolean isPlain(Path path) throws IOException {
+        try (var in = new BufferedInputStream(Files.newInputStream(path))) {
+            return !begins(in, GZIP) && !begins(in, BYTE_ORDER_MARK);
+        }
+    }
+
     /** Returns the next line, or null at the end of the file. */
     @Nullable String line() throws IOException {
         lineCount++;
@@ -77,7 +86,7 @@ final class HistoryText implements Closeable {
     private InputStream unpacked(Path path, LongConsumer watch) throws IOException {
         var raw = new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES);
         try {
-            boolean packed = begins(raw, 0x1f, 0x8b);
+            boolean packed = begins(raw, GZIP);
             return new Watched(packed ? new GZIPInputStream(raw, BUFFER_BYTES) : raw, watch);
         } catch (ZipException | EOFException e) {
             raw.close();
@@ -90,13 +99,13 @@ final class HistoryText implements Closeable {
 
     /** Skips the byte order mark that some editors write first. */
     private static InputStream withoutMark(InputStream in) throws IOException {
-        if (begins(in, 0xef, 0xbb, 0xbf)) {
-            in.skipNBytes(3);
+        if (begins(in, BYTE_ORDER_MARK)) {
+            in.skipNBytes(BYTE_ORDER_MARK.length);
         }
         return in;
     }
 
-    private static boolean begins(InputStream in, int... with) throws IOException {
+    private static boolean begins(InputStream in, int[] with) throws IOException {
         in.mark(with.length);
         boolean same = true;
         for (int expected : with) {

@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.zip.GZIPOutputStream;
 
 /** Checks that the index finds the same events as reading every line. */
 final class HistoryIndexTest {
@@ -216,6 +217,23 @@ final class HistoryIndexTest {
                     .anyMatch(w -> w.startsWith("line 4 cannot be read"))
                     .anyMatch(w -> w.startsWith("the last line is cut off"));
             assertThat(index.event(2)).isEqualTo(history.events().get(3));
+        }
+    }
+
+    @Test
+    void historyMayBePackedOrBeginWithAByteOrderMark() throws IOException {
+        History history = random(SEED, 20);
+        Path plain = written(history);
+        Path packed = folder.resolve("history.jsonl.gz");
+        try (var out = new GZIPOutputStream(Files.newOutputStream(packed))) {
+            Files.copy(plain, out);
+        }
+        Path marked = folder.resolve("marked.jsonl");
+        Files.writeString(marked, "\ufeff" + Files.readString(plain));
+        for (Path file : List.of(packed, marked)) {
+            try (HistoryIndex index = HistoryIndex.open(file)) {
+                assertThat(index.toHistory()).isEqualTo(history);
+            }
         }
     }
 
