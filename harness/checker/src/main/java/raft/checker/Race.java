@@ -212,7 +212,9 @@ final class Race {
     private void decide(Contest contest, Judged judged) {
         contest.judged = judged;
         meter.judged(contest.part.operationCount());
-        over |= judged.outcome() instanceof Impossible;
+        if (judged.outcome() instanceof Impossible) {
+            over = true;
+        }
         for (Contest ended : over ? contests : List.of(contest)) {
             ended.runners.forEach(runner -> runner.gauge.cancel());
         }
