@@ -162,17 +162,25 @@ final class DepthSearch {
             settle();
         }
         while (next[HEAD] != end) {
-            if (!gauge.step()) {
-                return new GaveUp(furthest - 1, frames.depth(), visited.count());
-            }
-            if ((visited.count() & 1023) == 0 && !gauge.holds(sizeBytes())) {
-                return new GaveUp(furthest - 1, frames.depth(), visited.count());
+            if (!gauge.step() || ((visited.count() & 1023) == 0 && !gauge.holds(sizeBytes()))) {
+                return new GaveUp(furthest - 1, openCount(furthest - 1), visited.count());
             }
             if (!placeNext() && !backtrack()) {
                 return new Impossible(furthest - 1, null, new int[0]);
             }
         }
         return new Fits(order.toArray());
+    }
+
+    /** Returns how many operations are open at an event of the part, including crashed ones. */
+    private int openCount(int event) {
+        int count = 0;
+        for (int i = 0; i < placed.length && places.calls()[i] <= event; i++) {
+            if (places.returns()[i] >= event) {
+                count++;
+            }
+        }
+        return count;
     }
 
     private long sizeBytes() {
@@ -293,10 +301,6 @@ final class DepthSearch {
         int state;
         int placedCount;
         int limit;
-
-        int depth() {
-            return length / WIDTH;
-        }
 
         void push(int stateBefore, int placedBefore) {
             if (length + WIDTH > stack.length) {

@@ -134,6 +134,11 @@ class BudgetTest {
 
     /** Runs the general search and ends its budget at this step of the model. */
     private static Verdict generally(List<HistoryEvent> events, Model model, int lastStep) {
+        return stopped(events, model, lastStep, Check.Options.GENERAL);
+    }
+
+    private static Verdict stopped(
+            List<HistoryEvent> events, Model model, int lastStep, Check.Options options) {
         var meter = new Meter(new Budget(Duration.ofHours(1), 1L << 30), Checker.Progress.NONE);
         int[] steps = {0};
         var stopping =
@@ -150,7 +155,7 @@ class BudgetTest {
                         model.part(),
                         model.processMatters(),
                         model.shape());
-        return new Check(events, stopping, Check.Options.GENERAL, meter).run();
+        return new Check(events, stopping, options, meter).run();
     }
 
     private static void endsInTime(History history, Model model, int millis) {
@@ -182,6 +187,16 @@ class BudgetTest {
                 .containsPattern(
                         "at event \\d+ \\(\\w+ by process \\d+\\) with \\d+ open operations and"
                                 + " \\d+ possible configurations");
+    }
+
+    @Test
+    void depthSearchCountsOnlyOpenOperations() {
+        History oneClient =
+                HistoryGenerator.generate(new HistoryGenerator.Shape(1, 5_000, 1, 1, 0, 0, -1));
+        assertThat(stopped(oneClient.events(), Models.CAS_REGISTER, 500, Check.Options.DEPTH))
+                .isInstanceOfSatisfying(
+                        Verdict.Unknown.class,
+                        unknown -> assertThat(unknown.reason()).contains("with 1 open operations"));
     }
 
     /**
