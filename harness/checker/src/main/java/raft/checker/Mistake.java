@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,11 +83,25 @@ final class Mistake {
                             + " and "
                             + who(1)
                             + " returned incompatible answers.";
-            case COUNTS_TOO_FEW, WENT_BACK -> kind("Lost update") + did(0) + ", which is too low.";
-            case COUNTS_TOO_MANY -> kind("Invented value") + did(0) + ", which is too high.";
+            case COUNTS_TOO_FEW, WENT_BACK -> kind("Lost update") + wrongTotal(countsDown());
+            case COUNTS_TOO_MANY -> kind("Invented value") + wrongTotal(!countsDown());
             case IS_NO_SUM -> kind("Invented value") + did(0) + ".";
             case ENDED_TOO_EARLY -> endedTooEarly();
         };
+    }
+
+    private String wrongTotal(boolean tooHigh) {
+        return did(0) + ", which is too " + (tooHigh ? "high." : "low.");
+    }
+
+    /**
+     * Returns whether the amount is negative. In {@link Counters}, all changes share one amount.
+     */
+    private boolean countsDown() {
+        return Arrays.stream(part.invocations())
+                .mapToObj(events::get)
+                .filter(call -> !isRead(call))
+                .anyMatch(call -> call.value() instanceof Value.Int(long amount) && amount < 0);
     }
 
     private String endedTooEarly() {

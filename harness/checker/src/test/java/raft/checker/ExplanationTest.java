@@ -279,6 +279,20 @@ class ExplanationTest {
     }
 
     @Test
+    void wrongTotalIsTooLowOrTooHighWhicheverWayTheCounterMoves() {
+        for (long amount : new long[] {1, -1}) {
+            for (long total : new long[] {0, 2 * amount}) {
+                List<HistoryEvent> events = new ArrayList<>();
+                add(events, 1, "add", 3, Value.of(amount), "n1", 0);
+                add(events, 1, "read", 3, Value.of(total), "n1", 10);
+                var violation = (Verdict.Violation) checked(events, Models.COUNTER);
+                assertThat(violation.explanation().summary())
+                        .contains(total + ", which is too " + (total < amount ? "low" : "high"));
+            }
+        }
+    }
+
+    @Test
     void releaseWithAnOldTokenIsExplained() {
         List<HistoryEvent> events = new ArrayList<>();
         for (long token : new long[] {7, 9}) {
