@@ -20,10 +20,6 @@ public final class Main {
     /** Runs a node until SIGTERM. {@code --help} lists the exit statuses. */
     public static void main(String[] args) {
         List<String> options = List.of(args);
-        if (options.contains("--help")) {
-            say(FileDescriptor.out, NodeConfig.USAGE.stripTrailing());
-            return;
-        }
         if (!options.isEmpty() && options.getFirst().equals(RecoverCommand.NAME)) {
             RecoverCommand command =
                     new RecoverCommand(
@@ -31,6 +27,10 @@ public final class Main {
                             line -> say(FileDescriptor.err, line),
                             System.console());
             Runtime.getRuntime().halt(command.run(options.subList(1, options.size())));
+            return;
+        }
+        if (options.contains("--help")) {
+            say(FileDescriptor.out, NodeConfig.USAGE.stripTrailing());
             return;
         }
         NodeConfig config;

@@ -43,6 +43,7 @@ final class MainTest {
         Ended ended = run("--help");
         assertThat(ended.status).isZero();
         assertThat(ended.output).contains("--members ID=HOST:PORT,...");
+        assertThat(run("recover", "--help")).isEqualTo(new Ended(0, RecoverCommand.USAGE));
     }
 
     @Test
