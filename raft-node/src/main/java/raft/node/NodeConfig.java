@@ -173,7 +173,8 @@ public record NodeConfig(
             throws BadSettingException {
         Settings settings = new Settings(environment, options);
         NodeId self = nodeId(settings.required(Setting.NODE_ID), "RAFT_NODE_ID");
-        SortedMap<NodeId, Address> members = members(settings.required(Setting.MEMBERS));
+        SortedMap<NodeId, Address> members =
+                members(settings.required(Setting.MEMBERS), "RAFT_MEMBERS");
         int election =
                 settings.number(
                         Setting.ELECTION_TIMEOUT_MS,
@@ -269,24 +270,24 @@ public record NodeConfig(
         }
     }
 
-    static SortedMap<NodeId, Address> members(String text) throws BadSettingException {
+    static SortedMap<NodeId, Address> members(String text, String name) throws BadSettingException {
         SortedMap<NodeId, Address> members = new TreeMap<>();
         for (String part : text.split(",", -1)) {
             int equals = part.indexOf('=');
             if (equals < 0) {
                 throw new BadSettingException(
-                        "RAFT_MEMBERS must be a list of ID=HOST:PORT, but contains '" + part + "'");
+                        name + " must be a list of ID=HOST:PORT, but contains '" + part + "'");
             }
-            NodeId id = nodeId(part.substring(0, equals).strip(), "a node id in RAFT_MEMBERS");
-            Address address = address(part.substring(equals + 1).strip(), "RAFT_MEMBERS");
+            NodeId id = nodeId(part.substring(0, equals).strip(), "a node id in " + name);
+            Address address = address(part.substring(equals + 1).strip(), name);
             if (address.port == 0) {
-                throw new BadSettingException("RAFT_MEMBERS must not use port 0 for " + id);
+                throw new BadSettingException(name + " must not use port 0 for " + id);
             }
             if (members.containsValue(address)) {
-                throw new BadSettingException("RAFT_MEMBERS uses " + address + " for two nodes");
+                throw new BadSettingException(name + " uses " + address + " for two nodes");
             }
             if (members.put(id, address) != null) {
-                throw new BadSettingException("RAFT_MEMBERS names " + id + " twice");
+                throw new BadSettingException(name + " names " + id + " twice");
             }
         }
         return members;

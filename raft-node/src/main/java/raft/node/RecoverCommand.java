@@ -31,11 +31,17 @@ import java.util.stream.Collectors;
  * <p>The new cluster id keeps out nodes of the old cluster that return. The handshake refuses them,
  * and their data directories cannot be opened with the new id. The id is written before the log. If
  * the command is interrupted in between, the node cannot reach any other node, and the command can
- * be run again.
+ * be run again. For that, the file {@value #OLD_ID_FILE} keeps the old cluster's id.
  */
 final class RecoverCommand {
     static final String NAME = "recover";
     static final int NOT_CONFIRMED = 1;
+
+    /**
+     * Holds the old cluster's id and where the log ended before the recovery. The file counts only
+     * while the log still ends there. So it cannot affect a later recovery of the new cluster.
+     */
+    private static final String OLD_ID_FILE = "recovery";
 
     static final String USAGE =
             """
@@ -48,7 +54,7 @@ final class RecoverCommand {
               --data-dir FOLDER        the node's data directory (default: RAFT_DATA_DIR)
               --members ID=HOST:PORT   this node's id and peer address
                                        (default: its current address)
-              --new-cluster-id ID      id of the new cluster (default: the current id, then
+              --new-cluster-id ID      id of the new cluster (default: the old id, then
                                        "-r" and the new term, for example store-r8)
               --yes                    do not ask for confirmation
 
@@ -78,12 +84,13 @@ final class RecoverCommand {
             @Nullable String newClusterId,
             boolean confirmed) {}
 
-    /** What was found in the data directory. */
+    /**
+     * What was found in the data directory.
+     *
+     * @param oldClusterId id of the cluster that lost its majority
+     */
     private record Found(
-            DataDirectory.Identity identity,
-            Recovered recovered,
-            Configuration members,
-            NodeId self) {
+            String oldClusterId, Recovered recovered, Configuration members, NodeId self) {
         long lastIndex() {
             return recovered.baseIndex() + recovered.entries().size();
         }
@@ -145,7 +152,7 @@ final class RecoverCommand {
         NodeId member = null;
         NodeConfig.Address address = null;
         if (members != null) {
-            var parsed = NodeConfig.members(members);
+            var parsed = NodeConfig.members(members, "--members");
             if (parsed.size() != 1) {
                 throw new NodeConfig.BadSettingException(
                         "--members must name only this node; add the others later, each with an"
@@ -182,6 +189,7 @@ final class RecoverCommand {
             }
             try (Wal wal =
                     Wal.open(data.disk(), Wal.DEFAULT_SEGMENT_BYTES, random::nextLong).wal()) {
+                data.putText(OLD_ID_FILE, logEndLine(found.recovered) + found.oldClusterId + "\n");
                 data.identity(new DataDirectory.Identity(newId, found.self.name()));
                 PeerIdentities.forgetAll(data);
                 wal.append(LostQuorum.writes(found.recovered, only));
@@ -207,11 +215,20 @@ final class RecoverCommand {
         }
         String initial = data.text(Node.MEMBERS);
         Configuration began = Node.membersOf(initial == null ? "" : initial);
+        String kept = data.text(OLD_ID_FILE);
+        String logEnd = logEndLine(recovered);
         return new Found(
-                identity,
+                kept != null && kept.startsWith(logEnd)
+                        ? kept.substring(logEnd.length()).strip()
+                        : identity.clusterId(),
                 recovered,
                 LostQuorum.members(began, recovered),
                 new NodeId(identity.nodeId()));
+    }
+
+    /** Returns the first line of {@link #OLD_ID_FILE}. Lost entries count as part of the log. */
+    private static String logEndLine(Recovered recovered) {
+        return recovered.acknowledged().index() + " " + recovered.acknowledged().term() + "\n";
     }
 
     private static Configuration.Member onlyMember(Options options, Found found)
@@ -250,17 +267,23 @@ final class RecoverCommand {
 
     private static String newClusterId(Options options, Found found)
             throws NodeConfig.BadSettingException {
-        String old = found.identity.clusterId();
-        String id =
-                options.newClusterId != null
-                        ? options.newClusterId
-                        : old + "-r" + LostQuorum.nextTerm(found.recovered);
-        if (options.newClusterId != null && id.equals(old)) {
+        if (found.oldClusterId.equals(options.newClusterId)) {
             throw new NodeConfig.BadSettingException(
-                    "--new-cluster-id must differ from the current id, so that nodes of the old"
+                    "--new-cluster-id must differ from the old id, so that nodes of the old"
                             + " cluster are refused");
         }
-        return NodeConfig.nodeId(id, "--new-cluster-id").name();
+        if (options.newClusterId != null) {
+            return options.newClusterId;
+        }
+        String id = found.oldClusterId + "-r" + LostQuorum.nextTerm(found.recovered);
+        try {
+            return new NodeId(id).name();
+        } catch (IllegalArgumentException e) {
+            throw new NodeConfig.BadSettingException(
+                    "the default cluster id '"
+                            + id
+                            + "' is too long; choose a shorter one with --new-cluster-id");
+        }
     }
 
     private void describe(
@@ -271,7 +294,7 @@ final class RecoverCommand {
         NodeId vote = recovered.hardState().votedFor();
         List<String> lines = new ArrayList<>();
         lines.add("data directory   " + options.dataDir);
-        lines.add("belongs to       " + found.self + " of cluster " + found.identity.clusterId());
+        lines.add("belongs to       " + found.self + " of cluster " + found.oldClusterId);
         lines.add(
                 "last entry       index "
                         + found.lastIndex()

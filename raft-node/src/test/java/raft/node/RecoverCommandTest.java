@@ -18,6 +18,12 @@ import raft.client.Reply;
 import raft.client.Request;
 import raft.client.Request.Admin;
 import raft.client.Result;
+import raft.core.Configuration;
+import raft.core.Entry;
+import raft.core.LogWrite;
+import raft.core.NodeId;
+import raft.storage.DataDirectory;
+import raft.storage.Wal;
 
 import java.io.IOException;
 import java.io.Reader;
@@ -197,6 +203,73 @@ final class RecoverCommandTest {
         assertThat(recover("n3", "--yes")).isEqualTo(255);
         assertThat(err.getLast()).contains("nothing was changed").contains("offset");
         assertThat(Files.readAllBytes(segment)).isEqualTo(bytes);
+    }
+
+    @Test
+    void interruptedRecoveryCanBeRepeatedButNotWithTheOldId() throws Exception {
+        stoppedNode("lab");
+        interruptRecovery("--yes", "--new-cluster-id", "lab2");
+        refused(254, "--new-cluster-id must differ", "--new-cluster-id", "lab");
+        assertThat(recover("n3", "--yes", "--new-cluster-id", "lab2")).isZero();
+
+        // The new cluster grows and loses its majority too. Now its id is the old one.
+        var members =
+                new Configuration(
+                        List.of(
+                                new Configuration.Member(new NodeId("n1"), "h:1", true),
+                                new Configuration.Member(new NodeId("n3"), "h:3", true)));
+        try (DataDirectory data = DataDirectory.open(folder.resolve("n3"), "lab2", "n3")) {
+            append(data, new Entry(3, 6, Entry.Kind.CONFIGURATION, members.encode()));
+        }
+        refused(254, "--new-cluster-id must differ", "--new-cluster-id", "lab2");
+    }
+
+    @Test
+    void repeatedRecoveryHasTheSameDefaultId() throws Exception {
+        stoppedNode("lab");
+        interruptRecovery("--yes");
+        interruptRecovery("--yes");
+        assertThat(recover("n3", "--yes")).isZero();
+        assertThat(out).contains("  cluster-id = lab-r5");
+    }
+
+    @Test
+    void invalidMembersAreBlamedOnTheOption() {
+        refused(254, "--members must be a list of ID=HOST:PORT", "--members", "foo");
+        refused(254, "--members must be HOST:PORT", "--members", "n3=foo");
+    }
+
+    @Test
+    void defaultIdThatIsTooLongAsksForAnother() throws Exception {
+        stoppedNode("x".repeat(62));
+        refused(254, "-r5' is too long; choose a shorter one with --new-cluster-id");
+    }
+
+    /** Creates the data directory of n3, one of three members, with one entry of term 4. */
+    private void stoppedNode(String clusterId) throws IOException {
+        try (DataDirectory data = DataDirectory.open(folder.resolve("n3"), clusterId, "n3")) {
+            data.putText(Node.MEMBERS, "n1=h:1,n2=h:2,n3=h:3");
+            append(data, new Entry(1, 4, Entry.Kind.NOOP, Bytes.EMPTY));
+        }
+    }
+
+    private static void append(DataDirectory data, Entry entry) throws IOException {
+        try (Wal wal = Wal.open(data.disk(), 4096, () -> 9).wal()) {
+            wal.append(
+                    List.of(
+                            new LogWrite.HardState(entry.term(), null),
+                            new LogWrite.Append(List.of(entry))));
+            wal.sync();
+        }
+    }
+
+    /** Makes a recovery of n3 fail after it wrote the new id and before it writes the log. */
+    private void interruptRecovery(String... options) throws IOException {
+        Path obstacle = Files.createDirectory(folder.resolve("n3").resolve(PeerIdentities.FILE));
+        assertThat(recover("n3", options)).isEqualTo(255);
+        assertThat(err.getLast()).contains("not finished");
+        assertThat(Files.readString(folder.resolve("n3/identity"))).doesNotContain("lab\n");
+        Files.delete(obstacle);
     }
 
     private void refused(int status, String why, String... options) {
