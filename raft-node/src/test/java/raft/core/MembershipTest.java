@@ -377,6 +377,23 @@ final class MembershipTest {
                     .doesNotContain(new Effect.ServeRead(3, 1));
         }
 
+        /** The TimeoutNow may still arrive, and its election does not wait for the lease to end. */
+        @Test
+        void leaseStaysRevokedAfterATransferTimesOut() {
+            config = config.withLease(10);
+            Raft raft = settledLeader();
+            assertThat(sentTo(N2, step(raft, new Event.TransferLeadership(1, N2))))
+                    .contains(new Message.TimeoutNow(1));
+            nowNanos += config.electionTimeoutNanos();
+            List<Effect> effects = step(raft, new Event.Timer());
+            assertThat(effects).anyMatch(Effect.GiveUp.class::isInstance);
+            var heartbeat = (Message.Heartbeat) sentTo(N2, effects).getLast();
+            receive(raft, N2, new Message.HeartbeatReply(1, heartbeat.round()));
+            assertThat(raft.role()).isEqualTo(RoleName.LEADER);
+            assertThat(step(raft, new Event.Read(2, true)))
+                    .noneMatch(Effect.ServeRead.class::isInstance);
+        }
+
         @Test
         void requestedElectionIsRefusedWhileALeaseMayBeValid() {
             config = config.withLease(10);
