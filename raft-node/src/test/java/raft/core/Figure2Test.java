@@ -90,31 +90,12 @@ final class Figure2Test {
         return raft.entries(1, 99).stream().map(Entry::term).toList();
     }
 
+    /**
+     * {@link RaftStepTest} checks that term, vote and log are on stable storage before a node
+     * responds. Here, every write is durable at once.
+     */
     @Nested
     class State {
-        @Test
-        void currentTermAndVotedForAreUpdatedOnStableStorageBeforeResponding() {
-            List<Effect> effects = receive(node(1), N2, new Message.VoteRequest(2, 0, 0));
-            int written = effects.indexOf(lastPersist(effects));
-            int answered = effects.indexOf(new Effect.Send(N2, new Message.VoteReply(2, true)));
-            assertThat(written).isNotNegative().isLessThan(answered);
-        }
-
-        @Test
-        void logEntriesAreUpdatedOnStableStorageBeforeResponding() {
-            List<Effect> effects = receive(node(1), N2, append(1, 0, 0, 0, entry(1, 1)));
-            int written = effects.indexOf(lastPersist(effects));
-            int answered = effects.indexOf(new Effect.Send(N2, new Message.AppendAccepted(1, 1)));
-            assertThat(written).isNotNegative().isLessThan(answered);
-        }
-
-        private Effect lastPersist(List<Effect> effects) {
-            return effects.stream()
-                    .filter(Effect.Persist.class::isInstance)
-                    .reduce((first, second) -> second)
-                    .orElseThrow();
-        }
-
         @Test
         void commitIndexAndLastAppliedStartAtZero() {
             Raft raft = node(3, 1, 2);

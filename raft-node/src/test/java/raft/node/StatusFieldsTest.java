@@ -184,6 +184,7 @@ final class StatusFieldsTest {
             }
             Matcher sample = SAMPLE.matcher(line);
             assertThat(sample.matches()).as(line).isTrue();
+            assertThat(sample.group(2)).as("labels of %s", line).isNotEmpty();
             assertThat(series.add(line.substring(0, sample.end(1)) + sample.group(2)))
                     .as(line)
                     .isTrue();

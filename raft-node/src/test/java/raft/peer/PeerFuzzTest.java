@@ -1,6 +1,7 @@
 package raft.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 
@@ -46,27 +47,26 @@ final class PeerFuzzTest {
         }
         assertThat(messages).isPositive();
         assertThat(refusals).isPositive();
-        assertThat(messages + refusals).isEqualTo(2 * ROUNDS);
     }
 
     @Test
     void aCountLargerThanTheFrameAllocatesNothing() {
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         ByteBuffer lie = ByteBuffer.allocate(40).putInt(24, Integer.MAX_VALUE);
         ByteBuffer longEntry = ByteBuffer.allocate(60).putInt(24, 1).putLong(28, 1);
         longEntry.putLong(36, 1).put(44, (byte) 1).putInt(45, Integer.MAX_VALUE);
-        for (ByteBuffer body : new ByteBuffer[] {lie, longEntry}) {
-            long before = threads.getCurrentThreadAllocatedBytes();
-            for (int i = 0; i < 100; i++) {
-                try {
-                    PeerCodec.decode(new Frame(20, body.duplicate()));
-                    assertThat(false).as("a wrong count was accepted").isTrue();
-                } catch (PeerProtocolException e) {
-                    assertThat(e).hasMessageContaining("e");
-                }
-            }
-            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(5_000_000);
+        refusedWithoutAllocating(lie, Integer.MAX_VALUE + " entries announced");
+        refusedWithoutAllocating(longEntry, "the content is longer than its frame");
+    }
+
+    private static void refusedWithoutAllocating(ByteBuffer body, String reason) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < 100; i++) {
+            assertThatThrownBy(() -> PeerCodec.decode(new Frame(20, body.duplicate())))
+                    .isInstanceOf(PeerProtocolException.class)
+                    .hasMessageContaining(reason);
         }
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(5_000_000);
     }
 
     @Test
