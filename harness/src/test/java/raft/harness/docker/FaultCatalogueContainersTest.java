@@ -47,6 +47,7 @@ final class FaultCatalogueContainersTest {
     void healAll() throws Exception {
         cluster.cluster().healAll();
         assertThat(cluster.observe()).allMatch(NodeStatus::reachable);
+        assertThat(cluster.cluster().crashes()).isEmpty();
     }
 
     @AfterAll

@@ -165,8 +165,10 @@ final class NodeProcessContainersTest {
         assertThat(cluster.observe().get(2).reachable()).isTrue();
     }
 
+    /** Neither an earlier kill nor the skipped one may hide the crash. */
     @Test
     void killOfANodeThatEndedByItselfIsSkipped() throws Exception {
+        assertProven(cluster.heal(cluster.inject(new Kill(List.of("n2")))));
         try (Engine engine = ContainerEngine.require()) {
             String container = cluster.cluster().pod("n2").nodeContainer();
             engine.commands().stopContainerCmd(container).withTimeout(5).exec();
@@ -175,6 +177,9 @@ final class NodeProcessContainersTest {
             assertThat(kill.outcome().evidence().getFirst()).contains("was not running any more");
             assertThat(cluster.heal(kill).status()).isEqualTo(Status.SKIPPED);
         }
+        cluster.cluster().healAll();
+        assertThat(cluster.cluster().crashes())
+                .containsExactly("n2 ended by itself with exit code 143");
     }
 
     @Test

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.cluster.NodeStatus;
 import raft.harness.docker.StandInCluster.Injected;
+import raft.harness.docker.engine.Engine;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
@@ -48,6 +49,13 @@ final class SmallVolumeContainersTest {
             assertThat(recovered(cluster, "recovered")).isGreaterThanOrEqualTo(synced);
             nodes.healAll();
             assertThat(nodes.crashes()).isEmpty();
+
+            // The new process never saw the full disk, so that fault cannot explain its end.
+            try (Engine engine = ContainerEngine.require()) {
+                engine.commands().killContainerCmd(nodes.pod("n1").nodeContainer()).exec();
+            }
+            nodes.healAll();
+            assertThat(nodes.crashes()).containsExactly("n1 ended by itself with exit code 137");
         }
     }
 

@@ -77,8 +77,8 @@ public final class Injector implements AutoCloseable {
     private final Lane requests = new Lane("faults-requests");
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
-    /** Nodes that a fault may have ended. If any other node ends, it has crashed. */
-    private final Set<String> endangered = ConcurrentHashMap.newKeySet();
+    /** Faults that may end any process of a node. If such a node ends, it has not crashed. */
+    private final Set<Danger> dangers = ConcurrentHashMap.newKeySet();
 
     private final List<String> crashes = new CopyOnWriteArrayList<>();
 
@@ -90,6 +90,8 @@ public final class Injector implements AutoCloseable {
                     Thread.ofPlatform().name("faults-timer").daemon(true).factory());
 
     private record Node(Pod pod, NodeProcess process, Disks disks, Quotas quotas, Lane lane) {}
+
+    private record Danger(long fault, String node) {}
 
     private record Alternation(ScheduledFuture<?> schedule, AtomicLong turns) {}
 
@@ -149,7 +151,7 @@ public final class Injector implements AutoCloseable {
             return CompletableFuture.completedFuture(Findings.of(Status.SKIPPED, impossible));
         }
         long id = fault.id();
-        endangered.addAll(mayEnd(fault.action()));
+        mayEnd(fault.action()).forEach(name -> dangers.add(new Danger(id, name)));
         return switch (fault.action()) {
             case FaultAction.Cut(var links) -> network.submit(() -> cuts.cut(id, links));
             case FaultAction.Flap(var links, long period) -> flap(id, links, period);
@@ -223,16 +225,17 @@ public final class Injector implements AutoCloseable {
                             damage.nodes(), n -> proveRepaired(n, n.process.startIfEnded("runs")));
             case FaultAction.LostWrites(var names, int kept) ->
                     healOnEach(names, n -> n.process.restart(id));
-            case FaultAction.FullDisk(var names) -> healOnEach(names, n -> n.disks.empty(id));
+            case FaultAction.FullDisk(var names) -> healDanger(id, names, n -> n.disks.empty(id));
             case FaultAction.SlowDisk(var names, int millis) ->
                     healOnEach(names, n -> n.disks.speedUp(id));
-            case FaultAction.DiskErrors(var names) -> healOnEach(names, n -> n.disks.mend(id));
+            case FaultAction.DiskErrors(var names) -> healDanger(id, names, n -> n.disks.mend(id));
             case FaultAction.FailedSync(var names) ->
-                    healOnEach(names, n -> n.process.startIfEnded("runs"));
+                    healDanger(id, names, n -> n.process.startIfEnded("runs"));
             case FaultAction.CpuQuota(var names, int percent) ->
                     healOnEach(names, n -> n.quotas.restoreCpu(id));
             case FaultAction.MemoryLimit(var names, long headroom) ->
-                    healOnEach(
+                    healDanger(
+                            id,
                             names,
                             n -> {
                                 FaultOutcome outcome = n.quotas.restoreMemory(id);
@@ -259,15 +262,14 @@ public final class Injector implements AutoCloseable {
         };
     }
 
-    /** Returns the nodes that may end because of this action, at once or later. */
+    /**
+     * Returns the nodes that may end on their own because of this action. Damaged or deleted data
+     * outlasts a restart, so these two dangers never end. {@link NodeProcess} keeps track of the
+     * processes that the lab itself ends.
+     */
     private static List<String> mayEnd(FaultAction action) {
         return switch (action) {
-            case FaultAction.Kill(var names) -> names;
-            case FaultAction.Stop(var names) -> names;
-            case FaultAction.RollingRestart(var names) -> names;
-            case FaultAction.ClockDrift(var names, int percent) -> names;
             case FaultAction.LogDamage damage -> damage.nodes();
-            case FaultAction.LostWrites(var names, int kept) -> names;
             case FaultAction.FullDisk(var names) -> names;
             case FaultAction.DiskErrors(var names) -> names;
             case FaultAction.FailedSync(var names) -> names;
@@ -355,6 +357,24 @@ public final class Injector implements AutoCloseable {
     private CompletableFuture<FaultOutcome> healOnEach(
             List<String> names, Function<Node, FaultOutcome> work) {
         return resultsOfEach(names, work).thenApply(Findings::gone);
+    }
+
+    /**
+     * Heals a fault that may end a node. A process that survived the fault may still end because of
+     * it, so only the end of a later process counts as a crash.
+     */
+    private CompletableFuture<FaultOutcome> healDanger(
+            long id, List<String> names, Function<Node, FaultOutcome> work) {
+        return healOnEach(
+                names,
+                n -> {
+                    n.process.markHarmed();
+                    FaultOutcome healed = work.apply(n);
+                    if (healed.status() == Status.INSTALLED) {
+                        dangers.remove(new Danger(id, n.pod.node()));
+                    }
+                    return healed;
+                });
     }
 
     private CompletableFuture<List<FaultOutcome>> resultsOfEach(
@@ -592,7 +612,8 @@ public final class Injector implements AutoCloseable {
     }
 
     private FaultOutcome recover(Node node) {
-        String ended = endangered.contains(node.pod.node()) ? "" : node.process.endedByItself();
+        boolean endangered = dangers.stream().anyMatch(one -> one.node.equals(node.pod.node()));
+        String ended = endangered ? "" : node.process.endedByItself();
         if (!ended.isEmpty()) {
             crashes.add(ended);
         }

@@ -43,6 +43,9 @@ final class NodeProcess {
     /** Faults whose pause ended early, because the paused process was killed and started again. */
     private final TreeSet<Long> overtaken = new TreeSet<>();
 
+    /** Whether a fault has hit the process, and no new process has answered since then. */
+    private boolean harmed;
+
     NodeProcess(Engine engine, Pod pod, StatusProbe statuses, long startupMillis) {
         this.engine = engine;
         this.pod = pod;
@@ -130,7 +133,7 @@ final class NodeProcess {
                         // The node exited just after it was checked.
                     }
                     start();
-                    return proveAnswering(
+                    return proveStarted(
                             how
                                     + "; it had ended with exit code "
                                     + state.getExitCodeLong()
@@ -146,11 +149,16 @@ final class NodeProcess {
         return guarded(() -> resumeNow(fault));
     }
 
-    /** Returns how the node ended if it is down without a fault, otherwise "". */
+    /** Notes that a fault may still end this process, so its end does not count as a crash. */
+    void markHarmed() {
+        harmed = true;
+    }
+
+    /** Returns how the node ended if no fault explains that it is down, otherwise "". */
     String endedByItself() {
         try {
             ContainerState state = state();
-            if (isRunning(state) || isPaused(state) || !killedBy.isEmpty()) {
+            if (isRunning(state) || isPaused(state) || !killedBy.isEmpty() || harmed) {
                 return "";
             }
             return pod.node()
@@ -205,6 +213,7 @@ final class NodeProcess {
             return proveDead("was already dead, held by fault " + killedBy.first(), false);
         }
         killedBy.add(fault);
+        harmed = true;
         engine.commands().killContainerCmd(pod.nodeContainer()).withSignal("KILL").exec();
         waitFor(() -> !isRunning(state()), KILL_MILLIS);
         return proveDead("process " + before.getPidLong() + " got SIGKILL", true);
@@ -219,6 +228,7 @@ final class NodeProcess {
             return found(Status.SKIPPED, "is frozen and cannot shut down");
         }
         killedBy.add(fault);
+        harmed = true;
         engine.commands().stopContainerCmd(pod.nodeContainer()).withTimeout(STOP_SECONDS).exec();
         ContainerState after = state();
         Long exitCode = after.getExitCodeLong();
@@ -286,7 +296,7 @@ final class NodeProcess {
                             + " with exit code "
                             + after.getExitCodeLong());
         }
-        return proveAnswering("started again as process " + after.getPidLong());
+        return proveStarted("started again as process " + after.getPidLong());
     }
 
     private void start() {
@@ -295,6 +305,14 @@ final class NodeProcess {
         overtaken.addAll(pausedBy);
         pausedBy.clear();
         pod.log().follow();
+    }
+
+    private FaultOutcome proveStarted(String how) throws IOException {
+        FaultOutcome outcome = proveAnswering(how);
+        if (outcome.status() == Status.INSTALLED) {
+            harmed = false;
+        }
+        return outcome;
     }
 
     private FaultOutcome proveAnswering(String how) throws IOException {
