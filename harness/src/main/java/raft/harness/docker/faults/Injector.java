@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Injects and heals faults in one cluster. It passes each action to the class that implements it.
@@ -205,7 +206,7 @@ public final class Injector implements AutoCloseable {
         return switch (fault.action()) {
             case FaultAction.Cut ignored -> network.submit(() -> cuts.heal(id));
             case FaultAction.Flap ignored ->
-                    stopAlternating(id, network.submit(() -> cuts.heal(id)), "cut and opened");
+                    stopAlternating(id, network, () -> cuts.heal(id), "cut and opened");
             case FaultAction.PacketLoss ignored -> network.submit(() -> cuts.heal(id));
             case FaultAction.PacketRate ignored -> network.submit(() -> shaping.heal(id));
             case FaultAction.Packets ignored -> network.submit(() -> packetQueues.heal(id));
@@ -217,7 +218,7 @@ public final class Injector implements AutoCloseable {
             case FaultAction.ClockJump(var names, long offset) ->
                     time.submit(() -> clocks.heal(id, names));
             case FaultAction.ClockStrobe(var names, long offset, long period) ->
-                    stopAlternating(id, time.submit(() -> clocks.heal(id, names)), "jumped");
+                    stopAlternating(id, time, () -> clocks.heal(id, names), "jumped");
             case FaultAction.ClockDrift(var names, int percent) -> drift(id, names, 100);
             case FaultAction.ClockReset ignored -> CompletableFuture.completedFuture(NOTHING_LEFT);
             case FaultAction.LogDamage damage ->
@@ -561,8 +562,10 @@ public final class Injector implements AutoCloseable {
     }
 
     private CompletableFuture<FaultOutcome> stopAlternating(
-            long id, CompletableFuture<FaultOutcome> healed, String what) {
+            long id, Lane lane, Supplier<FaultOutcome> heal, String what) {
+        // Remove it first, or a turn that is queued after the heal could inject the fault again.
         Alternation alternation = alternations.remove(id);
+        CompletableFuture<FaultOutcome> healed = lane.submit(heal);
         if (alternation == null) {
             return healed;
         }
