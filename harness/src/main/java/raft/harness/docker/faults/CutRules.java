@@ -27,7 +27,7 @@ public final class CutRules {
             Pattern.compile(
                     "^\\[(\\d+):\\d+\\] -A "
                             + CHAIN
-                            + " .*--comment \"?(arrived|passed):([A-Za-z0-9_-]+)\"?.*");
+                            + " .*--comment \"?(arrived|passed):([A-Za-z0-9_.-]+)\"?.*");
 
     private CutRules() {}
 

@@ -47,7 +47,7 @@ public final class PacketRules {
             Pattern.compile(
                     "^\\[(\\d+):\\d+\\] -A "
                             + ARRIVED
-                            + " .*--comment \"?arrived:([A-Za-z0-9_-]+)\"?.*");
+                            + " .*--comment \"?arrived:([A-Za-z0-9_.-]+)\"?.*");
 
     private PacketRules() {}
 

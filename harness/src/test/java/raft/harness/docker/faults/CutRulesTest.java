@@ -84,6 +84,18 @@ final class CutRulesTest {
     }
 
     @Test
+    void namesOfComposeServicesMayContainDots() {
+        String saved =
+                """
+                [3:84] -A RAFTLAB -s 10.77.1.11/32 -m comment --comment "arrived:db.1"
+                [1:28] -A RAFTLAB -s 10.77.1.12/32 -m comment --comment arrived:db.2
+                [2:56] -A RAFTLAB -s 10.77.1.11/32 -m comment --comment "passed:db.1" -j DROP
+                """;
+        assertThat(CutRules.counts(saved))
+                .isEqualTo(Map.of("db.1", new Count(3, 2), "db.2", new Count(1, 0)));
+    }
+
+    @Test
     void countersOfOtherChainsAndInvalidLinesAreIgnored() {
         String saved =
                 """
@@ -114,7 +126,7 @@ final class CutRulesTest {
                 fd000000000000000000000000000a11 02 40 00 80     eth0
                 """;
         assertThat(Cuts.globalV6(table)).isEqualTo("fd00:0000:0000:0000:0000:0000:0000:0a11");
-        assertThat(Cuts.globalV6(table.lines().limit(2).toList().toString())).isNull();
+        assertThat(Cuts.globalV6(table.substring(0, table.indexOf("fd00")))).isNull();
         assertThat(Cuts.globalV6("")).isNull();
     }
 }

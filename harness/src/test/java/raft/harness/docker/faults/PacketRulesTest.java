@@ -64,9 +64,10 @@ final class PacketRulesTest {
                                 """
                                 [57:1938] -A RAFTARRIVED -s 10.0.0.2/32 -p udp -m udp --dport 7098 -m comment --comment "arrived:n2"
                                 [0:0] -A RAFTARRIVED -s 10.0.0.3/32 -p udp -m udp --dport 7098 -m comment --comment arrived:n3
+                                [4:136] -A RAFTARRIVED -s 10.0.0.4/32 -p udp -m udp --dport 7098 -m comment --comment "arrived:db.1"
                                 [9:9] -A PREROUTING -j RAFTARRIVED
                                 """))
-                .isEqualTo(Map.of("n2", 57L, "n3", 0L));
+                .isEqualTo(Map.of("n2", 57L, "n3", 0L, "db.1", 4L));
     }
 
     @Test
