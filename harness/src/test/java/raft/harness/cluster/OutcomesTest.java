@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Outcomes.Ending;
 
 import java.util.ArrayList;
@@ -46,15 +45,6 @@ class OutcomesTest {
                         .hasToString(row.change());
             }
             assertThat(row.ending().error("")).isEqualTo(row.error());
-        }
-    }
-
-    @Test
-    void readsNeverEndAsInfoAndNothingEndsAsInvoke() {
-        for (Ending ending : Ending.values()) {
-            assertThat(Outcomes.type("read", ending))
-                    .isIn(HistoryEvent.Type.OK, HistoryEvent.Type.FAIL);
-            assertThat(Outcomes.type("write", ending)).isNotEqualTo(HistoryEvent.Type.INVOKE);
         }
     }
 

@@ -193,16 +193,6 @@ final class FaultKindTest {
     }
 
     @Test
-    void triggersAreParsed() {
-        for (Trigger trigger :
-                List.of(Trigger.TIME, new Trigger.LeaderElected(), new Trigger.LogIndex(500))) {
-            assertThat(Trigger.parse(trigger.toString())).isEqualTo(trigger);
-        }
-        assertThatThrownBy(() -> Trigger.parse("log-index soon")).hasMessageContaining("soon");
-        assertThatThrownBy(() -> Trigger.parse("moon")).hasMessageContaining("leader-elected");
-    }
-
-    @Test
     void labelsAreParsedAndUnknownOnesRefused() {
         for (FaultKind kind : FaultKind.values()) {
             assertThat(FaultKind.ofLabel(kind.label())).isSameAs(kind);

@@ -3,6 +3,7 @@ package raft.harness.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,5 +41,11 @@ final class TriggerTest {
             })
     void otherTextIsRefused(String text) {
         assertThatThrownBy(() -> Trigger.parse(text)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void errorNamesTheBadWordOrTheKnownTriggers() {
+        assertThatThrownBy(() -> Trigger.parse("log-index soon")).hasMessageContaining("soon");
+        assertThatThrownBy(() -> Trigger.parse("moon")).hasMessageContaining("leader-elected");
     }
 }
