@@ -14,17 +14,18 @@ import raft.harness.files.FileTools;
 import raft.harness.system.ImageSource;
 
 import java.io.BufferedOutputStream;
-import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,7 +63,7 @@ public final class Images {
     private static final long PULL_SECONDS = 60;
 
     private static final long BUILD_SECONDS = 300;
-    private static final long BOOTSTRAP_SECONDS = 600;
+    private static final Duration PROGRAM_LIMIT = Duration.ofMinutes(10);
 
     private final Engine engine;
     private final Path definitions;
@@ -250,6 +251,7 @@ public final class Images {
                         source.environment(),
                         context,
                         log,
+                        PROGRAM_LIMIT,
                         why -> program + " failed: " + why + " (full log: " + log + ")");
         progress.accept("made from " + took);
     }
@@ -391,6 +393,7 @@ public final class Images {
                         Map.of(),
                         work,
                         log,
+                        PROGRAM_LIMIT,
                         why ->
                                 "no base image: "
                                         + DEBIAN
@@ -409,11 +412,12 @@ public final class Images {
      * @return the first line that the program printed
      * @param failure turns the last line of standard error into an error message
      */
-    private static String run(
+    static String run(
             Path program,
             Map<String, String> environment,
             Path folder,
             Path log,
+            Duration limit,
             UnaryOperator<String> failure)
             throws IOException {
         ProcessBuilder builder =
@@ -423,22 +427,37 @@ public final class Images {
         // The program may run Maven, and this may be the only Java on the machine.
         builder.environment().put("JAVA_HOME", RuntimeImage.JAVA_HOME.toString());
         builder.environment().putAll(environment);
-        Process process = builder.start();
-        try (BufferedReader out = process.inputReader()) {
-            String first = out.readLine();
-            if (!process.waitFor(BOOTSTRAP_SECONDS, TimeUnit.SECONDS)) {
-                process.destroy();
-                throw new EngineException(program + " did not end; see " + log);
+        // Use a file, because reading from a pipe has no timeout.
+        Path output = Files.createTempFile(log.getParent(), "output.", ".txt");
+        try {
+            Process process = builder.redirectOutput(output.toFile()).start();
+            try {
+                if (!process.waitFor(limit)) {
+                    end(process);
+                    throw new EngineException(program + " did not end; see " + log);
+                }
+            } catch (InterruptedException e) {
+                end(process);
+                Thread.currentThread().interrupt();
+                throw new EngineException("interrupted while " + program + " ran", e);
             }
             if (process.exitValue() != 0) {
                 throw new EngineException(failure.apply(lastLine(log)));
             }
-            return String.valueOf(first);
-        } catch (InterruptedException e) {
-            process.destroy();
-            Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while " + program + " ran", e);
+            return new String(Files.readAllBytes(output), StandardCharsets.UTF_8)
+                    .lines()
+                    .findFirst()
+                    .orElse("");
+        } finally {
+            Files.deleteIfExists(output);
         }
+    }
+
+    /** Ends a script and the tools that it started. */
+    private static void end(Process process) {
+        List<ProcessHandle> tools = process.descendants().toList();
+        process.destroy();
+        tools.forEach(ProcessHandle::destroy);
     }
 
     private static String lastLine(Path file) throws IOException {

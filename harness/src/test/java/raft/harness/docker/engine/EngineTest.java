@@ -12,7 +12,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
 
 /** Checks the messages that users see when there is no usable engine. Needs no engine. */
 final class EngineTest {
@@ -54,6 +57,38 @@ final class EngineTest {
                         assertThat(engine.version()).isEqualTo("29.1.0");
                     }
                 });
+    }
+
+    @Test
+    void silentProgramThatPreparesAnImageTimesOut(@TempDir Path folder) throws IOException {
+        Path script = Files.writeString(folder.resolve("prepare"), "sleep 20");
+        Path log = folder.resolve("log");
+        assertThatThrownBy(
+                        () ->
+                                Images.run(
+                                        Path.of("/bin/sh"),
+                                        Map.of(),
+                                        script,
+                                        log,
+                                        Duration.ofMillis(50),
+                                        why -> why))
+                .isInstanceOf(EngineException.class)
+                .hasMessageEndingWith("did not end; see " + log);
+    }
+
+    @Test
+    void programThatPreparesAnImageReportsItsFirstLine(@TempDir Path folder) throws IOException {
+        Path script = Files.writeString(folder.resolve("prepare"), "echo first; seq 100000");
+        Path log = folder.resolve("log");
+        assertThat(
+                        Images.run(
+                                Path.of("/bin/sh"),
+                                Map.of(),
+                                script,
+                                log,
+                                Duration.ofSeconds(30),
+                                why -> why))
+                .isEqualTo("first");
     }
 
     private interface Use {
