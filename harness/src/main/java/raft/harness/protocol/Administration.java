@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -334,7 +335,7 @@ public final class Administration {
         return removed.containsKey(fault);
     }
 
-    /** Restores the initial voters. Gives up if no leader appears in time. */
+    /** Restores the initial voters. If no leader appears in time, the next call tries again. */
     public void restoreAll() {
         removed.clear();
         if (!changed) {
@@ -353,7 +354,7 @@ public final class Administration {
                 assert restored != null;
             }
         }
-        changed = false;
+        changed = !Set.copyOf(voters()).equals(Set.copyOf(members));
     }
 
     /**

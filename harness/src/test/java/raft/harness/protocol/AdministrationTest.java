@@ -2,11 +2,21 @@ package raft.harness.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
+
 import org.junit.jupiter.api.Test;
 
+import raft.base.Refusal;
+import raft.client.Reply;
+import raft.client.Request;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.protocol.ScriptedNode.Step;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 
 final class AdministrationTest {
     private static NodeStatus node(String name, String role, long term, String... voters) {
@@ -57,5 +67,43 @@ final class AdministrationTest {
                         Administration.committedVoters(
                                 List.of(node("n1", "leader", 4), node("n2", "follower", 4))))
                 .isEmpty();
+    }
+
+    @Test
+    void votersThatCouldNotBeRestoredAreRestoredAgain() throws IOException {
+        String status =
+                """
+                {"role": "leader", "term": 1, "configuration":
+                    {"committed": true, "members": [{"id": "n2", "voter": true}]}}
+                """;
+        HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        http.createContext(
+                "/status",
+                exchange -> {
+                    // On a reused connection, each answer would wait 40 ms for a delayed ACK.
+                    exchange.getResponseHeaders().add("Connection", "close");
+                    exchange.sendResponseHeaders(200, 0);
+                    exchange.getResponseBody().write(status.getBytes(StandardCharsets.UTF_8));
+                    exchange.close();
+                });
+        http.start();
+        Step refuse = new Step.Say(new Reply.Refused(Refusal.UNSUPPORTED, null, "no"));
+        try (var spare = new ScriptedNode(_ -> refuse);
+                var statuses =
+                        new StatusProbe(
+                                ProtocolSystem.ofImage("none"),
+                                Map.of("n2", http.getAddress()),
+                                null)) {
+            var administration =
+                    new Administration(
+                            Map.of("n2", spare.address()), null, Map.of(), List.of("n1"), statuses);
+            administration.ungrow("n2");
+            administration.restoreAll();
+            spare.received.clear();
+            administration.restoreAll();
+            assertThat(spare.received).containsExactly(new Request.Admin.Remove("n2"));
+        } finally {
+            http.stop(0);
+        }
     }
 }
