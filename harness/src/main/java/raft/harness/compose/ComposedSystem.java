@@ -35,6 +35,9 @@ import java.util.function.LongSupplier;
  * <p>The user's own containers and volumes are not touched: each run has new ones.
  */
 public final class ComposedSystem implements SystemUnderTest, Deployment {
+    /** How long to wait for a leader after the first operations work. */
+    private static final long LEADER_MILLIS = 10_000;
+
     private final Compose compose;
     private final Path source;
     private final ComposeFile file;
@@ -138,7 +141,7 @@ public final class ComposedSystem implements SystemUnderTest, Deployment {
         @Override
         public void awaitAnswers(long timeoutMillis) throws IOException, InterruptedException {
             programs.awaitAnswers(timeoutMillis);
-            leader.awaitLeader(nodes);
+            leader.awaitLeader(nodes, LEADER_MILLIS);
         }
 
         @Override

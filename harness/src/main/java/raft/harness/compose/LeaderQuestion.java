@@ -31,7 +31,6 @@ final class LeaderQuestion {
     /** How long an answer may take. {@code docs/systems.md} names this limit. */
     private static final long LIMIT_MILLIS = 3_000;
 
-    private static final long AWAIT_MILLIS = 10_000;
     private static final long PAUSE_MILLIS = 100;
 
     private final String question;
@@ -60,28 +59,51 @@ final class LeaderQuestion {
         }
     }
 
-    LeaderQuestion(String question) {
+    /**
+     * @throws IOException if the question is an invalid URL
+     */
+    LeaderQuestion(String question) throws IOException {
         this.question = question;
+        if (isUrl()) {
+            try {
+                var _ = request(filled("127.0.0.1", 1));
+            } catch (IllegalArgumentException e) {
+                throw new IOException(
+                        "invalid URL '"
+                                + question
+                                + "' for --leader: the only placeholders are {host} and {address},"
+                                + " for example http://{address}/leader",
+                        e);
+            }
+        }
+    }
+
+    private boolean isUrl() {
+        return question.matches("https?://.*");
+    }
+
+    private String filled(String host, int port) {
+        return question.replace("{address}", host + ":" + port).replace("{host}", host);
     }
 
     /**
-     * Waits until some node is the leader.
+     * Waits until some node is the leader. Each node is asked at least once.
      *
      * @throws IOException if no node says in time that it is the leader
      */
-    void awaitLeader(Map<String, InetSocketAddress> nodes)
+    void awaitLeader(Map<String, InetSocketAddress> nodes, long timeoutMillis)
             throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + AWAIT_MILLIS * 1_000_000;
+        long deadline = System.nanoTime() + timeoutMillis * 1_000_000;
         HttpClient http = HttpClient.newHttpClient();
         try {
-            while (System.nanoTime() < deadline) {
+            do {
                 List<CompletableFuture<Answer>> all = new ArrayList<>();
                 nodes.forEach((node, address) -> all.add(ask(http, node, address, LIMIT_MILLIS)));
                 if (all.stream().map(CompletableFuture::join).anyMatch(Answer::leads)) {
                     return;
                 }
                 Thread.sleep(PAUSE_MILLIS);
-            }
+            } while (System.nanoTime() < deadline);
         } finally {
             http.shutdownNow();
         }
@@ -106,12 +128,9 @@ final class LeaderQuestion {
         }
         CompletableFuture<Answer> newest = asked.get(node);
         if (newest == null || newest.isDone()) {
-            String host = address.getAddress().getHostAddress();
-            String filled =
-                    question.replace("{address}", host + ":" + address.getPort())
-                            .replace("{host}", host);
+            String filled = filled(address.getAddress().getHostAddress(), address.getPort());
             newest =
-                    (filled.matches("https?://.*") ? fetch(http, URI.create(filled)) : run(filled))
+                    (isUrl() ? fetch(http, request(filled)) : run(filled))
                             .exceptionally(failure -> unknown(words(failure)))
                             .thenApply(answer -> keep(node, answer));
             asked.put(node, newest);
@@ -156,9 +175,13 @@ final class LeaderQuestion {
         return new Answer(leads ? "leader" : "follower", 0, words, 0);
     }
 
-    private static CompletableFuture<Answer> fetch(HttpClient http, URI uri) {
-        HttpRequest request =
-                HttpRequest.newBuilder(uri).timeout(Duration.ofMillis(LIMIT_MILLIS)).build();
+    private static HttpRequest request(String url) {
+        return HttpRequest.newBuilder(URI.create(url))
+                .timeout(Duration.ofMillis(LIMIT_MILLIS))
+                .build();
+    }
+
+    private static CompletableFuture<Answer> fetch(HttpClient http, HttpRequest request) {
         return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
                 .thenApply(got -> answer(got.statusCode() == 200, "status " + got.statusCode()));
     }

@@ -7,10 +7,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -43,7 +45,7 @@ final class LeaderQuestionTest {
                         "cd FOLDER; touch {address}; until [ $(ls | wc -l) = 3 ]; do sleep .1; done;"
                                         .replace("FOLDER", folder.toString())
                                 + " sleep .5; case {address} in *:2) ;; *) exit 1; esac");
-        question.awaitLeader(nodes);
+        question.awaitLeader(nodes, 10_000);
         assertThat(ask(question, "db2").role()).isEqualTo("leader");
         assertThat(ask(question, "db1").role()).isEqualTo("follower");
         assertThat(ask(question, "db1").term()).isEqualTo(1);
@@ -53,20 +55,32 @@ final class LeaderQuestionTest {
     @Test
     void nodeWithoutAnswerStillHasATerm() throws Exception {
         var question = new LeaderQuestion("case {address} in *:2) ;; *) sleep 9; esac");
-        question.awaitLeader(nodes);
+        var slow = question.ask(http, "db3", nodes.get("db3"), 60_000);
+        question.awaitLeader(nodes, 10_000);
+        assertThat(slow.join().words()).isEqualTo("took longer than 3 s");
         assertThat(ask(question, "db3").role()).isEmpty();
         assertThat(ask(question, "db3").term()).isEqualTo(1);
     }
 
     @Test
-    void withoutALeaderTheLastAnswerOfEachNodeIsShown() {
+    void withoutALeaderTheLastAnswerOfEachNodeIsShown() throws IOException {
         var question =
                 new LeaderQuestion(
-                        "case {address} in *:1) sleep 9;; *:2) exit 1; esac;"
+                        "case {address} in *:1) exit 2;; *:2) exit 1; esac;"
                                 + " echo first >&2; echo no such module >&2; exit 7");
-        assertThatThrownBy(() -> question.awaitLeader(nodes))
+        assertThatThrownBy(() -> question.awaitLeader(nodes, 0))
                 .hasMessageEndingWith(
-                        "db1: took longer than 3 s; db2: exit status 1;"
+                        "db1: exit status 2; db2: exit status 1;"
                                 + " db3: exit status 7, no such module");
+    }
+
+    @Test
+    void invalidUrlIsRefusedBeforeTheRun() throws IOException {
+        for (String url : List.of("http://{host}:{port}/", "http:///leader")) {
+            assertThatThrownBy(() -> new LeaderQuestion(url))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContainingAll("--leader", url, "{address}");
+        }
+        assertThat(ask(new LeaderQuestion("http://{address}/{host}"), "db1").leads()).isFalse();
     }
 }
