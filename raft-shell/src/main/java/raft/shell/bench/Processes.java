@@ -4,7 +4,6 @@ import raft.harness.files.FileTools;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -107,7 +106,7 @@ final class Processes {
                                 .join());
         try {
             FileTools.deleteTree(folder);
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException e) {
             System.err.println("not all of " + folder + " could be deleted: " + e.getMessage());
         }
     }
