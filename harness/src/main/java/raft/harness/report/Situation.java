@@ -118,7 +118,7 @@ final class Situation {
     private String hindrance(String node, long nanos) {
         for (FaultSpan fault : faults) {
             boolean over = fault.healedNanos() >= 0 && fault.healedNanos() < nanos;
-            if (fault.askedNanos() > nanos || over) {
+            if (fault.askedNanos() > nanos || over || fault.status().equals("skipped")) {
                 continue;
             }
             FaultEffect effect = new FaultEffect(fault.action());

@@ -67,6 +67,24 @@ final class SituationTest {
     }
 
     @Test
+    void skippedFaultExplainsNothing() {
+        FaultSpan skipped =
+                new FaultSpan(
+                        "kill-one #1",
+                        "kill [n1]",
+                        "skipped",
+                        0,
+                        0,
+                        -1,
+                        -1,
+                        List.of(),
+                        false,
+                        List.of());
+        assertThat(at(3.4, "n1", skipped))
+                .isEqualTo("n2 had replaced n1 as leader 400 ms earlier.");
+    }
+
+    @Test
     void faultsThatWereOverExplainNothing() {
         assertThat(at(3.4, "n1", fault("pause [n1]", 2, 2.5))).doesNotContain("pause");
         assertThat(at(3.4, "n1", fault("pause [n1]", 2, -1)))
