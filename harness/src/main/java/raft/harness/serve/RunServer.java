@@ -85,7 +85,7 @@ public final class RunServer implements AutoCloseable {
     }
 
     private void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
+        try {
             exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
             exchange.getResponseHeaders().set("Cross-Origin-Resource-Policy", "same-origin");
             exchange.getResponseHeaders().set("Referrer-Policy", "no-referrer");
@@ -104,6 +104,8 @@ public final class RunServer implements AutoCloseable {
             // possible.
         } catch (RuntimeException e) {
             message(exchange, 500, "This page could not be created: " + e);
+        } finally {
+            exchange.close();
         }
     }
 
@@ -144,6 +146,7 @@ public final class RunServer implements AutoCloseable {
     }
 
     private void folder(HttpExchange exchange, String raw, Path folder) throws IOException {
+        Path index = RunPath.resolve(root, raw + "index.html");
         if (!raw.endsWith("/")) {
             // Without the final slash, the browser would resolve the page's relative links
             // incorrectly.
@@ -152,8 +155,8 @@ public final class RunServer implements AutoCloseable {
         } else if (Files.exists(folder.resolve("test.json"))
                 || Files.exists(folder.resolve("history.jsonl"))) {
             page(exchange, ReportPage.html(folder, 0, Long.MAX_VALUE, "/"));
-        } else if (Files.isRegularFile(folder.resolve("index.html"))) {
-            file(exchange, folder.resolve("index.html").toRealPath());
+        } else if (index != null && Files.isRegularFile(index)) {
+            file(exchange, index);
         } else {
             page(exchange, listing(raw, folder));
         }

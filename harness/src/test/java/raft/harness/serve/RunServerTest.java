@@ -13,8 +13,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 
 /**
  * Browsers on this machine can read the folder of runs. Nothing else can be read, and no other host
@@ -129,6 +132,28 @@ final class RunServerTest {
     void foreignHostHeaderIsRefused(String host) throws IOException {
         String answer = ask("GET /", host);
         assertThat(answer).doesNotContain("20261124T010000-7").startsWith("HTTP/1.1 4");
+    }
+
+    @Test
+    void indexThatLinksToAnOutsideFileIsNotServed() throws IOException {
+        Path index =
+                Files.createDirectory(folder.resolve("histories/nightly")).resolve("index.html");
+        Files.writeString(index, "all nights");
+        assertThat(get("/nightly/")).contains("text/html").endsWith("all nights");
+        Files.delete(index);
+        Files.createSymbolicLink(index, folder.resolve("secret.txt"));
+        assertThat(get("/nightly/")).doesNotContain("\r\n\r\nsecret");
+    }
+
+    @Test
+    void unexpectedExceptionIsAnsweredWithAMessage() throws IOException {
+        server.close();
+        // Every access to a closed file system throws an unchecked exception.
+        try (FileSystem zip =
+                FileSystems.newFileSystem(folder.resolve("runs.zip"), Map.of("create", "true"))) {
+            server = RunServer.start(zip.getPath("/"), 0);
+        }
+        assertThat(get("/")).startsWith("HTTP/1.1 500").contains("This page could not be created");
     }
 
     @Test
