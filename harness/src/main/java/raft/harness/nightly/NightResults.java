@@ -74,6 +74,17 @@ final class NightResults {
                 .toList();
     }
 
+    /** Returns the value of {@link NightSummary#canary}. */
+    private String canary() {
+        if (options.canaries().isEmpty()) {
+            return "none";
+        }
+        if (!missed().isEmpty()) {
+            return "missed";
+        }
+        return options.canaries().stream().allMatch(this::found) ? "found" : "pending";
+    }
+
     /** Returns the duration of the last test on this kind of cluster, or else the time limit. */
     double expectedSeconds(String cluster) {
         return runs.reversed().stream()
@@ -117,6 +128,6 @@ final class NightResults {
         double secondsForAll =
                 options.cells().stream().mapToDouble(cell -> expectedSeconds(cell.cluster())).sum();
         return NightSummary.of(
-                name, options, finished, secondsForAll, runs, missed(), score, missing, all);
+                name, options, finished, secondsForAll, runs, canary(), score, missing, all);
     }
 }

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  * @param runs number of tests; this and all further numbers leave out the canaries
  * @param counts number of tests with each verdict
  * @param flakeRate share of tests whose verdict differs from the most frequent one of their cell
- * @param canary "found" if all canaries were found, "missed" if not, "none" if there were none
+ * @param canary "found" if all canaries were found, "missed" if one was missed in all of its tries,
+ *     "pending" if one still has tries left, "none" if there were none
  * @param score number of planted bugs caught in the simulation, out of {@code scoreOf}; both are 0
  *     if this was skipped
  * @param throughput median of successes per second, by cluster
@@ -64,16 +65,13 @@ public record NightSummary(
         missing = Objects.requireNonNullElse(missing, List.of());
     }
 
-    /**
-     * @param missed canaries that were not found
-     */
     static NightSummary of(
             String night,
             NightOptions options,
             boolean finished,
             double secondsForAll,
             List<NightRun> all,
-            List<NightOptions.Canary> missed,
+            String canary,
             int[] score,
             List<Shard> missing,
             List<String> problems) {
@@ -111,7 +109,7 @@ public record NightSummary(
                 tests.stream().mapToDouble(NightRun::wallSeconds).sum(),
                 counts,
                 flakeRate(tests),
-                options.canaries().isEmpty() ? "none" : missed.isEmpty() ? "found" : "missed",
+                canary,
                 score[0],
                 score[1],
                 medians(tests, true),

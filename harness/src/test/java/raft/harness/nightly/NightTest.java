@@ -276,6 +276,12 @@ final class NightTest {
     }
 
     @Test
+    void canaryThatHasNotRunIsPending() throws Exception {
+        stopAfter = 0;
+        assertThat(run(options("C6", 1)).canary()).isEqualTo("pending");
+    }
+
+    @Test
     void missedCanaryIsAFailureOfTheHarness() throws Exception {
         NightSummary summary =
                 run(
