@@ -112,6 +112,9 @@ public final class RegisterWorkload implements Workload {
 
     @Override
     public List<String> functions() {
+        if (options.readPercent == 100) {
+            return List.of("read");
+        }
         int writePercent = 100 - options.readPercent - options.casPercent;
         return writePercent == 0 ? List.of("read", "cas") : List.of("read", "write", "cas");
     }

@@ -327,8 +327,13 @@ public final class Workloads {
 
         GeneratedWorkload.Kind kind(
                 String model, List<String> functions, boolean readByEveryNode, Retry retry) {
+            boolean onlyReads = spec.options().readPercent() == 100 && functions.contains("read");
             return new GeneratedWorkload.Kind(
-                    spec.name(), model, functions, readByEveryNode, retry);
+                    spec.name(),
+                    model,
+                    onlyReads ? List.of("read") : functions,
+                    readByEveryNode,
+                    retry);
         }
 
         Workload readersAndWriters(GeneratedWorkload.Kind kind, Draw write) {

@@ -90,6 +90,14 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @MethodSource("names")
+    void workloadThatOnlyReadsRequiresNoOtherOperation(String name) {
+        Workload workload = Workloads.parse(name + ":reads=100").make(1, 10, 200);
+        assertThat(draw(workload, 200).stream().map(Operation::f).distinct())
+                .containsExactlyInAnyOrderElementsOf(workload.functions());
+    }
+
+    @ParameterizedTest
+    @MethodSource("names")
     void writtenValuesAreUniqueInTheRun(String name) {
         List<Value> written =
                 draw(Workloads.parse(name).make(1, 10, 200), 1000).stream()
