@@ -78,7 +78,7 @@ public final class PlanFile {
                 PlannedFault fault = line.fault(nodes);
                 List<String> members = new ArrayList<>(fault.order());
                 members.remove(FaultPlan.spareBeside(nodes));
-                if (!nodes.containsAll(members) || members.size() != nodes.size()) {
+                if (!members.containsAll(nodes) || members.size() != nodes.size()) {
                     throw new IllegalArgumentException(
                             "its order is "
                                     + fault.order()

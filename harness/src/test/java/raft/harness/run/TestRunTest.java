@@ -796,6 +796,20 @@ final class TestRunTest {
     }
 
     @Test
+    void planWhoseOrderNamesANodeTwiceIsRefused() throws IOException {
+        Path file = root.resolve("p.json");
+        Files.writeString(
+                file,
+                """
+                {"schema":3,"faults":[{"id":1,"kind":"kill-all","startMillis":0,"endMillis":1,
+                "order":["n1","n1","n2"]}]}
+                """);
+        org.assertj.core.api.Assertions.assertThatThrownBy(() -> PlanFile.read(file, NODES))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("its order is [n1, n1, n2]");
+    }
+
+    @Test
     void crashMessageOfAnyLanguageInANodesLogIsAViolation() throws Exception {
         for (String words :
                 List.of(
