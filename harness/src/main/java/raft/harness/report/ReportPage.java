@@ -607,7 +607,7 @@ public final class ReportPage {
             command(out, command);
             if (Files.exists(run.folder().resolve("plan.json"))) {
                 out.append("<p>With exactly the faults of this run:</p>");
-                command(out, command + " --plan " + run.folder().resolve("plan.json"));
+                command(out, withOwnPlan(command));
             }
         }
         out.append("<details><summary>All parameters</summary><dl class=\"kv\">");
@@ -623,6 +623,15 @@ public final class ReportPage {
         String folder = run.results().path("run").asString(run.folder().toString());
         command(out, (violated ? "./raft why " : "./raft history show --stats ") + folder);
         return out.toString();
+    }
+
+    /** Makes a command use the run's plan.json instead of the plan that the user gave, if any. */
+    private String withOwnPlan(String command) {
+        String given = " --plan " + ShortPath.quoted(text(run.test(), "planFile"));
+        String own = " --plan " + ShortPath.argument(run.folder().resolve("plan.json"));
+        // The words after "--" belong to the program under test.
+        String[] parts = command.split("(?= -- )", 2);
+        return parts[0].replace(given, "") + own + (parts.length > 1 ? parts[1] : "");
     }
 
     private static void command(StringBuilder out, String command) {

@@ -221,6 +221,19 @@ final class ReportPageTest {
     }
 
     @Test
+    void commandWithTheFaultsOfTheRunNamesOnlyItsOwnPlan() throws IOException {
+        Path run = Files.createDirectory(folder.resolve("my run"));
+        Path plan = Files.writeString(run.resolve("plan.json"), "{}");
+        Files.writeString(
+                run.resolve("test.json"),
+                """
+                {"planFile":"a b.json","repeat":"./raft test --plan 'a b.json' --seed 3 -- -v"}
+                """);
+        assertThat(Files.readString(ReportPage.write(run)))
+                .contains(Html.text("./raft test --seed 3 --plan '" + plan + "' -- -v"));
+    }
+
+    @Test
     void aHalfWrittenFolderIsShownAsFarAsItGoes() throws IOException {
         Files.createDirectories(folder.resolve("nodes"));
         String nothing = page();

@@ -940,7 +940,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             words.add("--tls");
         }
         if (plan != null) {
-            words.addAll(List.of("--plan", plan.toString()));
+            words.addAll(List.of("--plan", ShortPath.quoted(plan.toString())));
         }
         if (image != null) {
             words.addAll(List.of("--image", image));
