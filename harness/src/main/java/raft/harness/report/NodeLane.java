@@ -327,24 +327,24 @@ record NodeLane(
                 return lines;
             }
             long left = 0;
-            long micros = Long.MIN_VALUE;
+            long nodeMicros = Long.MIN_VALUE;
             int level = 0;
             try (BufferedReader in = open(file)) {
                 for (String line = in.readLine(); line != null; line = in.readLine()) {
                     Matcher matcher = LOG.matcher(line);
                     String text = line;
                     if (matcher.matches()) {
-                        micros = micros(Instant.parse(matcher.group(1))) - begin();
+                        nodeMicros = micros(Instant.parse(matcher.group(1)));
                         level = level(matcher.group(2));
                         text = matcher.group(3);
                         String own = folder.getFileName() + " ";
                         text = text.startsWith(own) ? text.substring(own.length()) : text;
                     }
-                    if (micros == Long.MIN_VALUE) {
+                    if (nodeMicros == Long.MIN_VALUE) {
                         continue;
                     }
                     if (lines.size() < LOG_LINES_MAX || level > 0) {
-                        lines.add(new LogLine(micros, level, cut(text)));
+                        lines.add(new LogLine(runMicros(nodeMicros), level, cut(text)));
                     } else {
                         left++;
                     }

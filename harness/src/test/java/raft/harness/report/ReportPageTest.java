@@ -131,6 +131,17 @@ final class ReportPageTest {
     }
 
     @Test
+    void logTimesAreCorrectedForTheClockOffset() throws IOException {
+        history();
+        Path node = Files.createDirectories(folder.resolve("nodes/n1"));
+        Files.writeString(node.resolve("status.jsonl"), "{\"time\":0,\"utc\":1000}\n");
+        Files.writeString(node.resolve("clock.jsonl"), "{\"time\":0,\"offsetMillis\":5000}\n");
+        Files.writeString(node.resolve("node.log"), "1970-01-01T00:00:06.002Z INFO  n1 ahead\n");
+        assertThat(data(page()).path("nodes").path(0).path("logs").toString())
+                .isEqualTo("[[2000,0,\"ahead\"]]");
+    }
+
+    @Test
     void aBrokenRuleIsShownLikeAContradiction() throws IOException {
         history();
         Files.writeString(
