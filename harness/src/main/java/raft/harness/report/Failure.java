@@ -70,6 +70,11 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
         return found;
     }
 
+    /** Returns whether a reason in results.json describes this failure. */
+    boolean covers(String reason) {
+        return (reason + danger(rule)).endsWith(words);
+    }
+
     /** Returns why it is dangerous to break a rule, if the rule does not say so. */
     private static String danger(String rule) {
         return rule.startsWith("up-to-date")

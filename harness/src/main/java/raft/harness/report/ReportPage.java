@@ -321,7 +321,7 @@ public final class ReportPage {
                                                 failure.words())));
         for (JsonNode reason : run.results().path("reasons")) {
             String words = reason.asString("");
-            if (failures.stream().noneMatch(failure -> words.endsWith(failure.words()))) {
+            if (failures.stream().noneMatch(failure -> failure.covers(words))) {
                 more.add(words);
             }
         }

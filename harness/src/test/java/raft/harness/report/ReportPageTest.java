@@ -165,6 +165,18 @@ final class ReportPageTest {
     }
 
     @Test
+    void ruleWithAnAddedWarningIsShownOnce() throws IOException {
+        history();
+        Files.writeString(
+                folder.resolve("results.json"),
+                """
+                {"verdict":"violation","reasons":["up-to-date (§5.4.1): n1 voted for n2"],
+                "brokenRules":[{"rule":"up-to-date (§5.4.1)","millis":5,"words":"n1 voted for n2"}]}
+                """);
+        assertThat(page()).containsOnlyOnce("n1 voted for n2").contains("writes can be lost");
+    }
+
+    @Test
     void operationsFaultsNodesAndTheContradictionAreInThePage() throws IOException {
         history();
         Files.writeString(
@@ -209,6 +221,19 @@ final class ReportPageTest {
     }
 
     @Test
+    void commandWithTheFaultsOfTheRunNamesOnlyItsOwnPlan() throws IOException {
+        Path run = Files.createDirectory(folder.resolve("my run"));
+        Path plan = Files.writeString(run.resolve("plan.json"), "{}");
+        Files.writeString(
+                run.resolve("test.json"),
+                """
+                {"planFile":"a b.json","repeat":"./raft test --plan 'a b.json' --seed 3 -- -v"}
+                """);
+        assertThat(Files.readString(ReportPage.write(run)))
+                .contains(Html.text("./raft test --seed 3 --plan '" + plan + "' -- -v"));
+    }
+
+    @Test
     void htmlInTheFilesIsEscaped() throws IOException {
         history();
         Files.writeString(
@@ -229,19 +254,6 @@ final class ReportPageTest {
         assertThat(page).contains("default-src 'none'");
         assertThat(Pattern.compile("(src|href)=\"(?!#)").matcher(page).results()).isEmpty();
         assertThat(page).doesNotContain("@import").doesNotContain("url(http");
-    }
-
-    @Test
-    void commandWithTheFaultsOfTheRunNamesOnlyItsOwnPlan() throws IOException {
-        Path run = Files.createDirectory(folder.resolve("my run"));
-        Path plan = Files.writeString(run.resolve("plan.json"), "{}");
-        Files.writeString(
-                run.resolve("test.json"),
-                """
-                {"planFile":"a b.json","repeat":"./raft test --plan 'a b.json' --seed 3 -- -v"}
-                """);
-        assertThat(Files.readString(ReportPage.write(run)))
-                .contains(Html.text("./raft test --seed 3 --plan '" + plan + "' -- -v"));
     }
 
     @Test
