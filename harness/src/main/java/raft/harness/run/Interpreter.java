@@ -27,9 +27,11 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -167,6 +169,9 @@ public final class Interpreter {
 
     /** The earliest end of each active fault, by id. */
     private final Map<Long, Long> endMillis = new HashMap<>();
+
+    /** Ids of the faults that were proven so late that they stay active longer than planned. */
+    private final Set<Long> extended = new HashSet<>();
 
     /** The {@link ClusterState#mark} for the end of each active fault, by id. */
     private final Map<Long, Long> untilMarks = new HashMap<>();
@@ -536,17 +541,25 @@ public final class Interpreter {
     }
 
     /**
-     * Returns whether an earlier fault should be over but is not: its nodes are still being killed
-     * or restarted, or it still waits for the event that ends it. On a slow machine, this can take
-     * many seconds. If the next fault stopped another node in that time, the cluster could lose its
-     * majority.
+     * Returns whether an earlier fault should be over but is not: its nodes are still being killed,
+     * kept down or restarted, or it still waits for the event that ends it. On a slow machine, this
+     * can take many seconds. If the next fault stopped another node in that time, the cluster could
+     * lose its majority.
      */
     private boolean awaitsEarlierFault(PlannedFault next) {
         return Stream.concat(
                         Stream.concat(installing.values().stream(), healing.values().stream())
                                 .filter(f -> f.kind().family() == FaultKind.Family.KILL),
-                        inForce.values().stream().filter(this::awaitsItsEnd))
+                        inForce.values().stream().filter(f -> awaitsItsEnd(f) || isLateKill(f)))
                 .anyMatch(earlier -> earlier.endMillis() <= next.startMillis());
+    }
+
+    /** Returns whether an active fault keeps nodes down longer than planned. */
+    private boolean isLateKill(PlannedFault fault) {
+        FaultAction action = activeFault(fault.id()).action();
+        return extended.contains(fault.id())
+                && fault.until().equals(Trigger.TIME)
+                && (action instanceof FaultAction.Kill || action instanceof FaultAction.Stop);
     }
 
     /**
@@ -625,7 +638,11 @@ public final class Interpreter {
             inForce.put(fault.id(), fault);
             // Containers need up to a second to freeze or to cut links, and to prove it. Without
             // this extension, a short fault would end before it had any effect.
-            endMillis.merge(fault.id(), now() / 1_000_000 + fault.durationMillis() / 2, Math::max);
+            long earliestMillis = now() / 1_000_000 + fault.durationMillis() / 2;
+            if (earliestMillis > endMillis.getOrDefault(fault.id(), fault.endMillis())) {
+                endMillis.put(fault.id(), earliestMillis);
+                extended.add(fault.id());
+            }
         } else {
             state.faultEnded(fault.id());
         }

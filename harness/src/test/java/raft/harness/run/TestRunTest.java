@@ -256,6 +256,20 @@ final class TestRunTest {
         assertThat(results.verdict()).as("%s", results.gates()).isEqualTo("valid");
     }
 
+    /** A dead node could not be frozen, so the pause would not be proven. */
+    @Test
+    void pauseWaitsForAKillThatWasProvenLate() throws Exception {
+        cluster.injectNanos = 3_000_000_000L;
+        FaultPlan plan =
+                new FaultPlan(
+                        List.of(
+                                new PlannedFault(1, FaultKind.KILL_MAJORITY, 2_000, 4_000, NODES),
+                                new PlannedFault(2, FaultKind.PAUSE_ALL, 4_500, 7_000, NODES)));
+        List<Results.FaultResult> faults = run(plan, (folder, progress) -> cluster).faults();
+        assertThat(faults.getLast().askedMillis() - faults.getFirst().healedMillis())
+                .isBetween(0L, 100L);
+    }
+
     /** A frozen node could not shut down, so the restart would not be proven. */
     @Test
     void pauseWaitsForASlowRollingRestart() throws Exception {
@@ -773,6 +787,20 @@ final class TestRunTest {
     }
 
     @Test
+    void planWhoseOrderNamesANodeTwiceIsRefused() throws IOException {
+        Path file = root.resolve("p.json");
+        Files.writeString(
+                file,
+                """
+                {"schema":3,"faults":[{"id":1,"kind":"kill-all","startMillis":0,"endMillis":1,
+                "order":["n1","n1","n2"]}]}
+                """);
+        org.assertj.core.api.Assertions.assertThatThrownBy(() -> PlanFile.read(file, NODES))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("its order is [n1, n1, n2]");
+    }
+
+    @Test
     void nodeThatStoppedItselfByABugIsAViolationAlthoughTheHistoryIsLinearizable()
             throws Exception {
         Results results =
@@ -793,20 +821,6 @@ final class TestRunTest {
         assertThat(results.reasons())
                 .containsExactly(
                         "n2 stopped by a bug: election safety: n1 and n3 both lead term 3");
-    }
-
-    @Test
-    void planWhoseOrderNamesANodeTwiceIsRefused() throws IOException {
-        Path file = root.resolve("p.json");
-        Files.writeString(
-                file,
-                """
-                {"schema":3,"faults":[{"id":1,"kind":"kill-all","startMillis":0,"endMillis":1,
-                "order":["n1","n1","n2"]}]}
-                """);
-        org.assertj.core.api.Assertions.assertThatThrownBy(() -> PlanFile.read(file, NODES))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("its order is [n1, n1, n2]");
     }
 
     @Test
