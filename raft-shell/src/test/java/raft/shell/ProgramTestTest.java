@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.shell.live.Session;
+
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +24,15 @@ import java.util.stream.Stream;
 final class ProgramTestTest {
     private static final String STORE = "../examples/store.py";
     private static final String RAFT = "../examples/raft.py";
+
+    private static final String ENDS_WHEN_WOKEN =
+            """
+            read line
+            id=$(echo "$line" | sed 's/.*"node_id":"\\([^"]*\\)".*/\\1/')
+            echo '{"src":"'$id'","dest":"c0","body":{"type":"init_ok","in_reply_to":1,"lab":{"steps":true}}}'
+            echo '{"src":"'$id'","dest":"lab","body":{"type":"step","wake":1}}'
+            read line
+            """;
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -120,6 +132,37 @@ final class ProgramTestTest {
                 .isZero();
         assertThat(out.toString())
                 .endsWith("Search more: ./raft sim run --bin " + RAFT + " --time-limit 3s\n");
+    }
+
+    @Test
+    void commandsThatRepeatASeedKeepTheNumberOfNodes() throws IOException {
+        // This program ends at its first wake-up, so that each run is short.
+        Path program = folder.resolve("ends.sh");
+        Files.writeString(program, ENDS_WHEN_WOKEN);
+        Commands commands = new Commands(folder);
+        Commands.Ended search =
+                commands.run(
+                        "sim",
+                        "run",
+                        "--bin",
+                        "sh " + program,
+                        "--nodes",
+                        "2",
+                        "--count",
+                        "1",
+                        "--time-limit",
+                        "1s",
+                        "--no-shrink");
+        assertThat(search.out()).as(search.err()).contains("register, 2 nodes");
+        assertThat(commands.run("why").out()).contains("register, 2 nodes");
+
+        String load = search.out().replaceFirst("(?s).* -c \"(load [^;]*);.*", "$1");
+        try (Session session = new Session(folder, line -> {})) {
+            PrintWriter writer = new PrintWriter(out, true);
+            assertThat(Verbs.engine(session, writer, writer).line(load + "; save")).isZero();
+            assertThat(session.cluster().nodes()).hasSize(2);
+            assertThat(out.toString()).contains(" --nodes 2");
+        }
     }
 
     /** Returns the history of the newest run without its header, which names the run. */

@@ -94,4 +94,9 @@ public final class ProgramOptions {
     public String words() {
         return bin == null ? "" : " --bin " + ShortPath.quoted(bin.toString());
     }
+
+    /** Returns the option that repeats a cluster size, or "" if the seed chooses the size. */
+    public String nodeWords(int nodes) {
+        return bin == null || nodes == 0 ? "" : " --nodes " + nodes;
+    }
 }

@@ -14,6 +14,7 @@ import raft.checker.EventLine;
 import raft.checker.Verdict;
 import raft.checker.history.HistoryEvent;
 import raft.harness.judge.Judgment;
+import raft.harness.report.ShortPath;
 import raft.harness.run.PlantedBug;
 import raft.harness.sim.Minimiser;
 import raft.harness.sim.NodeCode;
@@ -129,7 +130,7 @@ public final class SimCommand implements Runnable {
     }
 
     static String bugWords(@Nullable String bug) {
-        return bug == null ? "" : " --bug " + bug;
+        return bug == null ? "" : " --bug " + ShortPath.quoted(bug);
     }
 
     public static void print(PrintWriter out, String line) {
@@ -166,6 +167,12 @@ public final class SimCommand implements Runnable {
                 description = "what clients do (default: the seed chooses)")
         @Nullable String workload;
 
+        @Option(
+                names = "--nodes",
+                paramLabel = "N",
+                description = "with a seed and --bin: cluster size (default: the seed chooses)")
+        int nodes;
+
         @Mixin ProgramOptions programs = new ProgramOptions();
 
         private @Nullable ProgramRuns runs;
@@ -175,7 +182,7 @@ public final class SimCommand implements Runnable {
             return programs.isGiven() && isSeed
                     ? runs().scenario(
                                     Long.parseLong(what),
-                                    0,
+                                    nodes,
                                     seconds * 1000L,
                                     programs.workload(workload))
                     : SimCommand.scenario(spec, what, seconds * 1000L, workload);

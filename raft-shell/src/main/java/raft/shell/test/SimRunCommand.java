@@ -281,6 +281,7 @@ final class SimRunCommand implements Callable<Integer> {
                 seed
                         + (seconds == FULL_SECONDS ? "" : " --time-limit " + seconds + "s")
                         + (workload == null ? "" : " --workload " + workload)
+                        + programs.nodeWords(nodes)
                         + options();
         CampaignFolder.Failure failure =
                 new CampaignFolder.Failure(

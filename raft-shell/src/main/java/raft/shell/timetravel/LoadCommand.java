@@ -95,6 +95,12 @@ public final class LoadCommand extends Verb {
             description = "with a seed: what clients do (default: the seed chooses)")
     @Nullable String workload;
 
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "with a seed and --bin: cluster size (default: the seed chooses)")
+    int nodes;
+
     @Mixin ProgramOptions programs = new ProgramOptions();
 
     /** Null for our own node. */
@@ -146,7 +152,7 @@ public final class LoadCommand extends Verb {
         ProgramRuns program = runs;
         return program == null
                 ? SimCommand.scenario(seed, time.toMillis(), workload)
-                : program.scenario(seed, 0, time.toMillis(), programs.workload(workload));
+                : program.scenario(seed, nodes, time.toMillis(), programs.workload(workload));
     }
 
     /** Rejects workloads that the shell's model, "store", cannot check. */
@@ -233,6 +239,7 @@ public final class LoadCommand extends Verb {
                                         + words
                                         + (bug == null ? "" : " --bug " + bug)
                                         + programs.words()
+                                        + programs.nodeWords(nodes)
                                         + (workload == null ? "" : " --workload " + workload)
                                         + " --time-limit "
                                         + time.toMillis()
