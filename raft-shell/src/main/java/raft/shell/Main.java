@@ -236,7 +236,9 @@ public final class Main implements Runnable {
                 });
         commandLine.setExecutionExceptionHandler(
                 (problem, failing, result) -> {
-                    if (problem instanceof UsageException) {
+                    // Some verbs convert a word themselves, because it can have several types.
+                    if (problem instanceof UsageException
+                            || problem instanceof CommandLine.TypeConversionException) {
                         complain(failing, String.valueOf(problem.getMessage()), sentence);
                         return ExitStatus.USAGE;
                     }

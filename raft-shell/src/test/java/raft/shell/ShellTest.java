@@ -300,6 +300,11 @@ final class ShellTest {
                 "goto",
                 "packets delay 5km",
                 "clock n1 soon",
+                "clock n1 +x",
+                "back abc",
+                "goto abc",
+                "wait 2x",
+                "wait ''",
                 "up mars"
             })
     void aMistakeIsNamedAndNothingIsLost(String line) {
@@ -307,6 +312,13 @@ final class ShellTest {
         assertThat(script(line)).isEqualTo(254);
         assertThat(out.toString()).contains("raft: ").doesNotContain("\tat ");
         assertThat(script("get x")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pending", "output n1", "trace", "why n1"})
+    void negativeCountIsAMistake(String verb) {
+        assertThat(script("up sim --nodes 3 --seed 7", verb + " --count -1")).isEqualTo(254);
+        assertThat(out.toString()).containsPattern("--count must be at least [01], not -1");
     }
 
     @Test

@@ -101,6 +101,12 @@ public abstract class Verb implements Callable<Integer>, InSession {
         say(JsonMapper.shared().writeValueAsString(object));
     }
 
+    protected static void requireAtLeast(String option, long value, long min) {
+        if (value < min) {
+            throw new UsageException(option + " must be at least " + min + ", not " + value);
+        }
+    }
+
     /** Reads "n1,n2" or "leader". Each node must exist and may occur only once. */
     protected final List<String> nodes(String words) throws InterruptedException {
         return nodes(List.of(words.split(",", -1)));

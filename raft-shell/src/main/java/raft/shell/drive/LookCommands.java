@@ -109,8 +109,8 @@ public final class LookCommands {
             if (count < 1 || count > 10_000) {
                 throw new UsageException("--count must be 1 to 10000, not " + count);
             }
-            if (since != null && since < 1) {
-                throw new UsageException("--since must be at least 1, not " + since);
+            if (since != null) {
+                requireAtLeast("--since", since, 1);
             }
             List<String> nodes = wanted.isEmpty() ? cluster().nodes() : nodes(wanted);
             List<LogWindow> logs =
@@ -187,6 +187,7 @@ public final class LookCommands {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
+            requireAtLeast("--count", count, 0);
             String name = node(node);
             if (cluster().isSimulated()) {
                 throw new UsageException(
@@ -259,7 +260,7 @@ public final class LookCommands {
 
         @Override
         public Integer call() throws InterruptedException {
-            if (Character.isDigit(what.charAt(0))) {
+            if (!what.isEmpty() && Character.isDigit(what.charAt(0))) {
                 cluster().pass(new DurationOption().convert(what));
                 return 0;
             }
@@ -344,6 +345,7 @@ public final class LookCommands {
 
         @Override
         public Integer call() throws InterruptedException {
+            requireAtLeast("--count", count, 0);
             for (String topic : topics) {
                 if (!TOPICS.contains(topic)) {
                     throw new UsageException(

@@ -62,6 +62,7 @@ public final class MeddleCommands {
 
         @Override
         protected int go() throws InterruptedException {
+            requireAtLeast("--count", count, 0);
             String only = node == null ? null : node(node);
             List<Occurrence> pending =
                     cluster().travel(travel -> travel.world().pending()).stream()

@@ -51,6 +51,7 @@ public final class WhyVerb extends TravelCommand {
 
     @Override
     protected int go() throws InterruptedException {
+        requireAtLeast("--count", count, 1);
         String wanted = field;
         if (wanted == null) {
             violation();
