@@ -249,6 +249,53 @@ final class ShellTest {
         assertThat(afterLast("raft> status")).isEqualTo(status);
     }
 
+    @Test
+    void savedScriptNamesAChangedMessageOnce() {
+        assertThat(script("up sim --nodes 3 --seed 7", "goto #20", "delay next 5ms", "save"))
+                .isZero();
+        assertThat(afterLast("raft> save").lines()).contains("delay next 5ms");
+    }
+
+    @Test
+    void savedScriptRepeatsEveryRequestAtTheSameTime() throws IOException {
+        Path file = folder.resolve("run.raft");
+        Path first = folder.resolve("first.json");
+        Path second = folder.resolve("second.json");
+        assertThat(
+                        script(
+                                "up sim --nodes 3 --seed 7",
+                                "put 'a key' \"it's\"",
+                                "wait 33ms",
+                                "incr hits -- -2",
+                                "acquire door --client 2",
+                                "get hits --read stale --node n1",
+                                "get --count 2",
+                                "wait 20ms",
+                                "partition leader",
+                                "try cas x nil 1 --timeout 70ms",
+                                "kill leader",
+                                "append list 1 --timeout 5s",
+                                "wait 7ms",
+                                "save " + first,
+                                "save " + file))
+                .as("%s", out)
+                .isZero();
+        assertThat(script("down")).isZero();
+        assertThat(engine().script(Files.readAllLines(file), false, true)).as("%s", out).isZero();
+        assertThat(script("save " + second)).isZero();
+        assertThat(second).hasSameTextualContentAs(first);
+    }
+
+    @Test
+    void saveSaysThatAScriptLacksTheRequestsOfAWorkload() {
+        Path file = folder.resolve("run.raft");
+        assertThat(script("up sim --seed 7", "workload register", "wait 100ms", "save " + file))
+                .isZero();
+        assertThat(afterLast("raft> save"))
+                .contains("lacks the requests of 'workload'")
+                .doesNotContain("repeats it");
+    }
+
     private String afterLast(String line) {
         String all = out.toString();
         return all.substring(all.lastIndexOf(line));

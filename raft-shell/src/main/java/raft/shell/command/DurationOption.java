@@ -3,6 +3,7 @@ package raft.shell.command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,5 +28,10 @@ public final class DurationOption implements ITypeConverter<Duration> {
                     default -> 1e9;
                 };
         return Duration.ofNanos(Math.round(Double.parseDouble(matcher.group(1)) * unitNanos));
+    }
+
+    /** Writes a duration so that {@link #convert} reads it back to the nanosecond. */
+    public static String words(long nanos) {
+        return BigDecimal.valueOf(nanos, 9).stripTrailingZeros().toPlainString() + "s";
     }
 }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 import raft.harness.cluster.NodeStatus;
@@ -82,9 +83,12 @@ public abstract class Verb implements Callable<Integer>, InSession {
 
     /** Returns the command as the user typed it. */
     protected final String typed() {
-        return spec.name()
-                + " "
-                + String.join(" ", spec.commandLine().getParseResult().originalArgs());
+        return String.join(" ", given().originalArgs());
+    }
+
+    /** Returns the options and parameters that the user gave. */
+    protected final ParseResult given() {
+        return spec.commandLine().getParseResult();
     }
 
     protected final void say(String line) {

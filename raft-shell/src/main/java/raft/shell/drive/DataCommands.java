@@ -3,6 +3,7 @@ package raft.shell.drive;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -10,6 +11,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.report.ShortPath;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Verb;
@@ -18,6 +20,7 @@ import raft.shell.live.LiveCluster;
 import raft.shell.live.UsageException;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -72,11 +75,11 @@ public final class DataCommands {
             long startNanos = now(up);
             NodeStatus leader = up.leader();
             String asked = node != null ? node(node) : anyNode(up, leader);
-            Completion.Operation ended = up.operate(client, asked, f(), object(), value(), timeout);
+            Completion.Operation ended = send(asked, timeout);
             while (node == null && lacksLeader(ended) && awaitOther(leader, up, startNanos)) {
                 leader = up.leader();
                 asked = anyNode(up, leader);
-                ended = up.operate(client, asked, f(), object(), value(), left(up, startNanos));
+                ended = send(asked, left(up, startNanos));
             }
             long tookNanos = now(up) - startNanos;
             if (isJson()) {
@@ -92,6 +95,32 @@ public final class DataCommands {
                 case INFO -> 2;
                 case FAIL, INVOKE -> ExitStatus.FAILURE;
             };
+        }
+
+        private Completion.Operation send(String asked, Duration wait) throws InterruptedException {
+            return cluster()
+                    .operate(command(asked, wait), client, asked, f(), object(), value(), wait);
+        }
+
+        /** Returns the command that repeats a single attempt, for the script of 'save'. */
+        private String command(String asked, Duration wait) {
+            List<String> words = new ArrayList<>(List.of(name(), "--node", asked));
+            words.addAll(List.of("--timeout", DurationOption.words(wait.toNanos())));
+            for (OptionSpec option : given().matchedOptions()) {
+                if (!Set.of("--node", "--timeout", "--output").contains(option.longestName())) {
+                    words.add(option.longestName());
+                    words.addAll(option.originalStringValues());
+                }
+            }
+            List<String> parameters =
+                    given().matchedPositionals().stream()
+                            .flatMap(parameter -> parameter.originalStringValues().stream())
+                            .toList();
+            if (parameters.stream().anyMatch(parameter -> parameter.startsWith("-"))) {
+                words.add("--");
+            }
+            words.addAll(parameters);
+            return String.join(" ", words.stream().map(ShortPath::quoted).toList());
         }
 
         private static long now(LiveCluster up) throws InterruptedException {

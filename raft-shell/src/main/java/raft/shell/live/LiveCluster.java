@@ -314,9 +314,11 @@ public final class LiveCluster implements AutoCloseable {
      * Runs an operation and waits for its end. An interrupt ends only the wait: the operation
      * continues and its end is recorded.
      *
+     * @param command the command that repeats this operation in a saved script
      * @param client number of the user's client, or null for the first free one
      */
     public Completion.Operation operate(
+            String command,
             @Nullable Integer client,
             String node,
             String f,
@@ -341,7 +343,9 @@ public final class LiveCluster implements AutoCloseable {
                     }
                     freeTyped.remove(process);
                     awaited.put(process, answer);
-                    invoke(new Invocation(process, node, f, key, value, timeout.toNanos()));
+                    invoke(
+                            command,
+                            new Invocation(process, node, f, key, value, timeout.toNanos()));
                 });
         return result(answer);
     }
@@ -582,7 +586,7 @@ public final class LiveCluster implements AutoCloseable {
         while (current != null) {
             switch (current.next(now, cluster.nodes())) {
                 case Background.Wish.Do(Invocation invocation) -> {
-                    invoke(invocation);
+                    invoke("", invocation);
                     tally = current.tally();
                 }
                 case Background.Wish.Wait(long untilNanos) -> {
@@ -593,11 +597,14 @@ public final class LiveCluster implements AutoCloseable {
         return Long.MAX_VALUE;
     }
 
-    private void invoke(Invocation invocation) {
+    private void invoke(String command, Invocation invocation) {
         if (travel == null) {
             recorder.invoked(invocation, cluster.nowNanos());
+            cluster.invoke(invocation);
+        } else {
+            boolean begun = travel.decide(command, new Decision.Act.Invoke(invocation));
+            assert begun;
         }
-        cluster.invoke(invocation);
     }
 
     private void take(Completion completion, long nanos) {

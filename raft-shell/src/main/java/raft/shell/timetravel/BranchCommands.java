@@ -10,8 +10,9 @@ import raft.harness.sim.travel.Decision;
 import raft.harness.sim.travel.Decision.Act;
 import raft.harness.sim.travel.Journey;
 import raft.harness.sim.travel.JourneyFile;
+import raft.harness.sim.travel.Moment;
 import raft.harness.sim.travel.Travel;
-import raft.shell.live.DataText;
+import raft.shell.command.DurationOption;
 import raft.shell.live.Session;
 
 import java.io.IOException;
@@ -98,8 +99,8 @@ public final class BranchCommands {
             description = "Save the run as a file that repeats it.",
             footer = {
                 "",
-                "A .json file repeats the run exactly. Any other file is a script that you can"
-                        + " edit. Among your requests, it repeats only 'get' and 'put'.",
+                "A .json file repeats the run exactly. Any other file is a script of your commands,"
+                        + " which you can edit. It lacks the requests of 'workload'.",
                 "",
                 "Examples:",
                 "  save found.json          then: ./raft sim replay found.json",
@@ -107,6 +108,9 @@ public final class BranchCommands {
                 "  save                     print the script"
             })
     public static final class Save extends TravelCommand {
+        private static final String INCOMPLETE =
+                "lacks the requests of 'workload'; only a .json file repeats this run";
+
         @Parameters(index = "0", arity = "0..1", paramLabel = "OUTFILE", description = "the file")
         @Nullable Path file;
 
@@ -115,17 +119,17 @@ public final class BranchCommands {
             if (file != null && file.toString().endsWith(".json")) {
                 return whole(file);
             }
-            List<Decision> decisions = cluster().travel(Travel::byHand);
-            long event = cluster().travel(Travel::eventCount);
+            boolean complete =
+                    cluster().travel(Travel::byHand).stream()
+                            .noneMatch(decision -> decision.words().isEmpty());
             List<String> lines = new ArrayList<>();
             Session.Origin origin = session().origin();
-            lines.add("# Repeats your commands at the same events.");
+            lines.add(
+                    complete
+                            ? "# Repeats your commands at the same events."
+                            : "# This script " + INCOMPLETE);
             lines.add(origin == null ? "# unknown cluster" : origin.command());
-            for (Decision decision : decisions) {
-                lines.add("goto #" + decision.afterEvent());
-                lines.add(words(decision));
-            }
-            lines.add("goto #" + event);
+            lines.addAll(cluster().travel(Save::commands));
             Path target = file;
             if (target == null) {
                 if (isJson()) {
@@ -138,7 +142,12 @@ public final class BranchCommands {
                 if (isJson()) {
                     json(Map.of("file", target.toString()));
                 }
-                sayInText("saved as " + target + "; './raft shell -f " + target + "' repeats it");
+                sayInText(
+                        "saved as "
+                                + target
+                                + (complete
+                                        ? "; './raft shell -f " + target + "' repeats it"
+                                        : "; the script " + INCOMPLETE));
             }
             return 0;
         }
@@ -155,29 +164,40 @@ public final class BranchCommands {
             return 0;
         }
 
-        private static String words(Decision decision) {
-            if (!decision.words().isEmpty()) {
-                return decision.words();
-            }
-            return switch (decision.act()) {
-                case Act.Invoke(var asked) -> {
-                    String key = DataText.of(asked.key());
-                    yield switch (asked.f()) {
-                        case "read" -> "try get " + key + " --node " + asked.node();
-                        case "write" ->
-                                "try put "
-                                        + key
-                                        + " '"
-                                        + DataText.of(asked.value())
-                                        + "' --node "
-                                        + asked.node();
-                        default -> "# " + asked.f() + " " + key + " " + asked.value();
-                    };
+        /** Returns the user's commands, each after a 'goto' to its place in the run. */
+        private static List<String> commands(Travel travel) {
+            List<String> lines = new ArrayList<>();
+            String place = "";
+            for (Decision decision : travel.byHand()) {
+                if (decision.words().isEmpty()) {
+                    continue;
                 }
-                case Act.Inject(var fault) -> "# fault " + fault.kind() + " " + fault.action();
-                case Act.Heal(var fault) -> "try heal " + fault.id();
-                default -> "# " + decision.act();
-            };
+                String next = goTo(travel, decision.afterEvent(), decision.timeNanos());
+                if (!next.equals(place)) {
+                    lines.add(next);
+                    place = next;
+                }
+                // A request or a fault that failed in the run must not end the script.
+                boolean mayFail =
+                        decision.act() instanceof Act.Invoke
+                                || decision.act() instanceof Act.Inject;
+                lines.add((mayFail ? "try " : "") + decision.words());
+            }
+            String end = goTo(travel, travel.eventCount(), travel.nowNanos());
+            if (!end.equals(place)) {
+                lines.add(end);
+            }
+            return lines;
+        }
+
+        /**
+         * Returns the line that goes to a place in the run. The event alone is not enough if time
+         * passed after it. The time alone is not enough, because several events can share it.
+         */
+        private static String goTo(Travel travel, long event, long nanos) {
+            Moment moment = travel.moment(event);
+            boolean atEvent = moment != null && moment.occurrence().timeNanos() == nanos;
+            return (atEvent ? "" : "goto " + DurationOption.words(nanos) + "; ") + "goto #" + event;
         }
     }
 }

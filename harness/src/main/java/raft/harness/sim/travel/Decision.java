@@ -9,7 +9,7 @@ import raft.harness.faults.ActiveFault;
  * @param afterEvent number of events that had happened before
  * @param timeNanos time on the virtual clock
  * @param byHand true if the user requested this, false if it belongs to the loaded run
- * @param words the command as the user typed it, or "" for the loaded run
+ * @param words the shell command that repeats it, or "" for the loaded run and for workloads
  */
 public record Decision(long afterEvent, long timeNanos, boolean byHand, String words, Act act) {
     public sealed interface Act {
