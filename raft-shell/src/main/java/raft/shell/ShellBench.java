@@ -3,6 +3,7 @@ package raft.shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+import raft.harness.files.FileTools;
 import raft.shell.command.Verb;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
@@ -110,6 +111,8 @@ final class ShellBench extends Verb {
             int paused = typed(session, "pause n4; pause n5", new FirstWord());
             assert paused >= 0;
             measure(session, "status", table, figures, "status, two hang");
+        } finally {
+            FileTools.deleteTree(folder);
         }
         if (!isJson()) {
             say(table.lines(width(), paint()));
