@@ -162,7 +162,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             description = "what to break (default: " + USUAL_FAULTS + ")")
     @Nullable String givenFaults;
 
-    private String faults = USUAL_FAULTS;
+    String faults = USUAL_FAULTS;
 
     @Option(
             names = "--plan",
@@ -195,7 +195,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                             + " faults: 20)")
     MaelstromOptions.Concurrency clients = new MaelstromOptions.Concurrency(10, false);
 
-    private int concurrency;
+    int concurrency;
 
     // Short on purpose: a write hangs if its leader is cut off. To see a stale read, a client must
     // give up and write through the new leader while the old one still answers reads.
@@ -332,8 +332,6 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         if (programs.isGiven()) {
             operationTimeout = programs.timeout(givenTimeout);
             faults = givenFaults == null ? programs.usualFaults() : givenFaults;
-        } else if (givenFaults == null) {
-            faults = usualFaults(otherSystem());
         }
         FaultPlan saved = savedPlan(members, kind);
         FaultChoice choice = saved == null ? choice() : FaultChoice.ofPlan(saved);
@@ -595,7 +593,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     }
 
     /** Merges options that set the same value, for example those of Maelstrom. */
-    private void settle() {
+    void settle() {
         if (programs.maelstrom.nodeCount != null) {
             nodes = programs.maelstrom.nodeCount;
         }
@@ -604,15 +602,15 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         }
         readCompose();
         concurrency = clients.of(nodes);
-        if ((image != null || !isOurs()) && !"none".equals(givenFaults)) {
-            adaptLoadToOtherStores();
-        }
         workload = MaelstromOptions.workload(workload);
         if (programs.maelstrom.nemesis != null) {
             givenFaults = programs.maelstrom.nemesis;
         }
         if (givenFaults != null) {
             faults = givenFaults;
+        }
+        if (image != null || !isOurs()) {
+            chooseDefaultsOfOtherStores();
         }
         if (givenTimeout != null) {
             operationTimeout = givenTimeout;
@@ -623,11 +621,19 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     }
 
     /**
-     * Without a leader, our node refuses requests at once, but most stores let them time out. With
-     * ten blocked clients, the load would often drop below half of the usual rate, and the run
+     * Chooses the faults and the load for another store, unless the user gave them.
+     *
+     * <p>Without a leader, our node refuses requests at once, but most stores let them time out.
+     * With ten blocked clients, the load would often drop below half of the usual rate, and the run
      * would not count as evidence.
      */
-    private void adaptLoadToOtherStores() {
+    private void chooseDefaultsOfOtherStores() {
+        if (givenFaults == null) {
+            faults = usualFaults(otherSystem());
+        }
+        if (faults.equals("none")) {
+            return;
+        }
         ParseResult given = spec.commandLine().getParseResult();
         if (!given.hasMatchedOption("--rate")) {
             rate = 100;
@@ -837,7 +843,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     }
 
     /** Returns the default of {@code --faults}, without those that make no sense for the system. */
-    static String usualFaults(@Nullable SystemUnderTest system) {
+    private static String usualFaults(@Nullable SystemUnderTest system) {
         List<String> families = new ArrayList<>(List.of(USUAL_FAULTS.split(",")));
         if (system != null) {
             system.cannot().keySet().forEach(family -> families.remove(family.label()));

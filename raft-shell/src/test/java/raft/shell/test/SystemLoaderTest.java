@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import picocli.CommandLine;
 
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
@@ -73,9 +77,32 @@ final class SystemLoaderTest {
 
     @Test
     void storeWithoutADiskIsNotKilledByDefault() {
-        assertThat(TestCommand.usualFaults(SystemLoader.load("hazelcast")))
-                .isEqualTo("partition,pause");
-        assertThat(TestCommand.usualFaults(SystemLoader.load("etcd"))).contains("kill");
+        assertThat(settled("--system hazelcast").faults).isEqualTo("partition,pause");
+        assertThat(settled("--system etcd").faults).contains("kill");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--system etcd, 100, 20",
+        "--image mine, 100, 20",
+        "--system etcd --faults kill, 100, 20",
+        "--system etcd --rate 200, 200, 20",
+        "--system etcd --concurrency 10, 100, 10",
+        "--system etcd --faults none, 200, 10",
+        "--faults kill, 200, 10"
+    })
+    void otherStoresWithFaultsGetFewerRequestsFromMoreClients(
+            String options, double rate, int clients) {
+        TestCommand command = settled(options);
+        assertThat(command.rate).isEqualTo(rate);
+        assertThat(command.concurrency).isEqualTo(clients);
+    }
+
+    private static TestCommand settled(String options) {
+        TestCommand command = new TestCommand();
+        new CommandLine(command).parseArgs(options.split(" "));
+        command.settle();
+        return command;
     }
 
     @Test
