@@ -121,8 +121,8 @@ public final class Story {
                                                 && change.after()
                                                         .equals(moment.occurrence().from()));
         return Stream.of(
-                        isVote ? "votedFor" : "role",
                         "state",
+                        isVote ? "votedFor" : "role",
                         "votedFor",
                         "term",
                         "snapshot",
@@ -132,6 +132,8 @@ public final class Story {
                         field ->
                                 moment.changes().stream()
                                         .filter(change -> change.field().equals(field)))
+                // A new term clears the vote. The term is the news then.
+                .filter(change -> !change.after().equals("none"))
                 .findFirst()
                 .map(change -> words(moment, change))
                 .orElse("");

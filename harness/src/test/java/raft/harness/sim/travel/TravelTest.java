@@ -250,6 +250,34 @@ final class TravelTest {
     }
 
     @Test
+    void whySaysThatAKilledNodeIsDown() {
+        Travel travel = calm(7, 3);
+        travel.inject(new ActiveFault(1, "kill", new FaultAction.Kill(List.of("n1"))));
+        travel.run(() -> travel.lastChange("n1", "state") != null, Long.MAX_VALUE);
+        assertThat(why(travel, "n1", "state")).isEqualTo("n1 is down");
+    }
+
+    @Test
+    void whyDoesNotCallANewTermAVote() {
+        Travel travel = calm(7, 3);
+        travel.run(() -> hasLeader(travel), Long.MAX_VALUE);
+        assertThat(travel.world().view("n2").role()).isEqualTo("leader");
+        // The old leader misses the next election, and learns the new term from a message.
+        var kill = new ActiveFault(1, "kill", new FaultAction.Kill(List.of("n2")));
+        travel.inject(kill);
+        travel.run(() -> false, travel.nowNanos() + 2_000_000_000L);
+        travel.heal(kill);
+        travel.run(() -> travel.world().view("n2").term() > 1, Long.MAX_VALUE);
+        assertThat(why(travel, "n2", "votedFor")).startsWith("n2 moved to term 2, like n");
+    }
+
+    /** Returns the first line of the story of a field's last change. */
+    private static String why(Travel travel, String node, String field) {
+        Moment changed = Objects.requireNonNull(travel.lastChange(node, field));
+        return Story.of(travel, changed, 1).getFirst().words();
+    }
+
+    @Test
     void aTimerFiredEarlyBeginsAnElection() {
         Travel travel = calm(7, 3);
         Occurrence timer =
