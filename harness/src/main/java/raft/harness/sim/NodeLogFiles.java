@@ -12,6 +12,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.BufferedWriter;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -64,7 +65,7 @@ public final class NodeLogFiles implements SimulatedCluster.NodeLog {
             if (writable) {
                 writing.run();
             }
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             writable = false;
         }
     }

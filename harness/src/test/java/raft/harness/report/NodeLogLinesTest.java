@@ -1,10 +1,13 @@
 package raft.harness.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.sim.MessageLog;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.NodeLogFiles;
 import raft.harness.sim.SimOptions;
@@ -70,6 +73,19 @@ final class NodeLogLinesTest {
                 .contains("candidate -> leader", "\"value\":\"leader\"", "\"type\":\"VoteRequest\"")
                 .isEqualTo(logs.get(1));
         assertThat(logs.get(2)).isEmpty();
+    }
+
+    @Test
+    void fullDiskDoesNotAbortTheRun() throws IOException {
+        Path full = Path.of("/dev/full");
+        assumeTrue(Files.exists(full), "no /dev/full");
+        Path link = Files.createSymbolicLink(folder.resolve(MessageLog.FILE), full);
+        NodeLogFiles files = new NodeLogFiles(folder);
+        // The message is larger than the writer's buffer.
+        String words = "Append[" + "x".repeat(100_000) + "]";
+        assertThatNoException().isThrownBy(() -> files.sent(0, "n1", "n2", words, 1));
+        files.close();
+        Files.delete(link);
     }
 
     /** Writes a status sample for each node, which links the run's time to UTC. */
