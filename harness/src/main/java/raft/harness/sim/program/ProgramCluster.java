@@ -152,12 +152,17 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     /** Delivers a message to a node that has answered init. */
     abstract void give(ProgramNode node, Message message);
 
+    /** Returns the time that the lab tells a node. */
+    long clockMillis(ProgramNode node) {
+        return nowNanos() / 1_000_000;
+    }
+
     final Init init(ProgramNode node) {
         long seed = Keyed.key(settings.seed(), Purpose.PROGRAM, node.number, 0, node.life) >>> 33;
         return new Init(
                 node.name,
                 settings.nodes(),
-                nowNanos() / 1_000_000,
+                clockMillis(node),
                 seed,
                 settings.abilities().extension());
     }

@@ -50,8 +50,11 @@ class StepCluster extends ProgramCluster implements Steppable {
         /** Whether the next process must have everything that this one has reported. */
         boolean mustRecover;
 
-        /** When the program wants to be woken. */
+        /** When the program wants to be woken, on its own clock. */
         long wakeMillis = Long.MAX_VALUE;
+
+        /** How far the program's clock is ahead, because the user fired timers early. */
+        long aheadNanos;
 
         Seat(StepNode steps) {
             this.steps = steps;
@@ -127,7 +130,7 @@ class StepCluster extends ProgramCluster implements Steppable {
         Seat seat = seat(node);
         long now = nowNanos / MILLI;
         StepRules.Before before = StepRules.before(node, seat.wakeMillis, writtenCount);
-        take(node, seat.steps.step(message.at(now)));
+        take(node, seat.steps.step(message.at(clockMillis(node))));
         if (seat.running) {
             Message received = message.from().equals(LAB) ? null : message;
             stepRules.stepped(node, before, received, seat.wakeMillis, writtenCount, now);
@@ -167,7 +170,7 @@ class StepCluster extends ProgramCluster implements Steppable {
         seat(node).wakeMillis = wake.isNumber() ? wake.asLong() : Long.MAX_VALUE;
         if (wake.isNumber()) {
             plan(
-                    Math.max(wake.asLong() * MILLI, nowNanos + MILLI),
+                    Math.max(wake.asLong() * MILLI - seat(node).aheadNanos, nowNanos + MILLI),
                     new Event.Wake(node, node.life, timer));
         }
     }
@@ -247,6 +250,11 @@ class StepCluster extends ProgramCluster implements Steppable {
     @Override
     public long utcMillis() {
         return nowNanos / MILLI;
+    }
+
+    @Override
+    long clockMillis(ProgramNode node) {
+        return (nowNanos + seat(node).aheadNanos) / MILLI;
     }
 
     @Override
@@ -469,6 +477,9 @@ class StepCluster extends ProgramCluster implements Steppable {
             return false;
         }
         agenda.remove(found);
+        if (found.what() instanceof Event.Wake wake) {
+            seat(wake.node()).aheadNanos += Math.max(0, found.timeNanos() - nowNanos);
+        }
         happen(found.at(nowNanos));
         return true;
     }

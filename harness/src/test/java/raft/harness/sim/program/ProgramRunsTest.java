@@ -8,7 +8,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.sim.Scenario;
 import raft.harness.sim.ScenarioFile;
+import raft.harness.sim.SimOptions;
 import raft.harness.sim.SimRun;
+import raft.harness.sim.Steppable;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,6 +52,19 @@ class ProgramRunsTest {
         assertThat(second.history()).isEqualTo(first.history());
         assertThat(other.digest()).isNotEqualTo(first.digest());
         assertThat(runs.difference(scenario)).isEmpty();
+    }
+
+    @Test
+    void timerFiredEarlyMovesTheClockOfItsProgram() {
+        try (var cluster = (Steppable) runs(Python.RAFT).code().start(SimOptions.defaults(1, 1))) {
+            Steppable.Occurrence election = cluster.pending().getFirst();
+            assertThat(cluster.hasten(election.sequence())).isTrue();
+
+            assertThat(cluster.view("n1").role()).isEqualTo("leader");
+            assertThat(cluster.nowNanos()).isZero();
+            // The next timer is the heartbeat, which counts from the program's new time.
+            assertThat(cluster.nextNanos()).isLessThan(election.timeNanos());
+        }
     }
 
     @Test
