@@ -64,6 +64,7 @@ final class CommandLineTest {
                 "sim run --from 5 | Did you mean --seed?",
                 "partition leader | 'partition' works inside the shell: run 'raft shell'",
                 "set x 1 | Did you mean put? It works inside the shell",
+                "history | a command is missing",
                 "'' | a command is missing"
             })
     void mistakesAreNamedInOneSentence(String words, String expected) {

@@ -20,8 +20,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -36,15 +34,10 @@ final class HistoryCommandsTest {
     private String err = "";
 
     private int execute(String... words) {
-        var outWriter = new StringWriter();
-        var errWriter = new StringWriter();
-        String[] all = java.util.Arrays.copyOf(words, words.length + 2);
-        all[words.length] = "--store";
-        all[words.length + 1] = root.toString();
-        int status = Commands.execute(outWriter, errWriter, all);
-        out = outWriter.toString();
-        err = errWriter.toString();
-        return status;
+        Commands.Ended ended = new Commands(root).run(words);
+        out = ended.out();
+        err = ended.err();
+        return ended.status();
     }
 
     @BeforeEach
@@ -269,20 +262,11 @@ final class HistoryCommandsTest {
                 "history list --verdict moon | choose one of valid, insufficient-evidence, unknown",
                 "history export latest --format moon | expected one of",
                 "history show --timeline latest --around 999 | events are numbered 0 to",
-                "history import /nowhere | does not exist",
-                "history | a command is missing"
+                "history import /nowhere | does not exist"
             })
     void mistakesAreNamedInOneSentence(String words, String expected) {
-        int status =
-                words.strip().equals("history")
-                        ? Main.commandLine()
-                                .setErr(new PrintWriter(new StringWriter(), true))
-                                .execute("history")
-                        : execute(words.strip().split(" "));
-        assertThat(status).isEqualTo(254);
-        if (!words.strip().equals("history")) {
-            assertThat(err).contains(expected.strip()).doesNotContain("\tat ");
-            assertThat(out).isEmpty();
-        }
+        assertThat(execute(words.strip().split(" "))).isEqualTo(254);
+        assertThat(err).contains(expected.strip()).doesNotContain("\tat ");
+        assertThat(out).isEmpty();
     }
 }

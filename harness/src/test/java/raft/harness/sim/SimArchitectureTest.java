@@ -70,7 +70,7 @@ final class SimArchitectureTest {
     void onlyTheWorldTouchesTheNodesClasses() {
         noClasses()
                 .that()
-                .resideInAPackage("raft.harness.sim")
+                .resideOutsideOfPackage("raft.harness.sim.world")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(

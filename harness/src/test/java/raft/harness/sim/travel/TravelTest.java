@@ -320,10 +320,10 @@ final class TravelTest {
     @Test
     void oneChangedDeliveryMakesAViolationDisappear() throws IOException {
         NodeCode code =
-                NodeCode.planted(PlantedBug.named("C6"), Path.of("../raft-node/src/main/java"));
+                NodeCode.planted(PlantedBug.named("C1"), Path.of("../raft-node/src/main/java"));
         Recorded failing = null;
         for (long seed = 1; seed < 60 && failing == null; seed++) {
-            Recorded recorded = Recorded.of(Scenario.ofSeed(seed, 10_000), code);
+            Recorded recorded = Recorded.of(Scenario.ofSeed(seed, 10_000, "register"), code);
             failing = recorded.endedEarly() ? recorded : null;
         }
         assertThat(failing).isNotNull();
@@ -333,10 +333,9 @@ final class TravelTest {
         Moment last = travel.moments().getLast();
         travel.goTo(last.number() - 1);
         assertThat(travel.brokenRules()).isEmpty();
-        if (last.occurrence().sort() == Sort.MESSAGE) {
-            assertThat(travel.decide("drop", new Act.Drop(last.occurrence().sequence()))).isTrue();
-            travel.step();
-            assertThat(travel.brokenRules()).isEmpty();
-        }
+        assertThat(last.occurrence().sort()).isEqualTo(Sort.MESSAGE);
+        assertThat(travel.decide("drop", new Act.Drop(last.occurrence().sequence()))).isTrue();
+        assertThat(travel.step()).isNotNull();
+        assertThat(travel.brokenRules()).isEmpty();
     }
 }
