@@ -84,7 +84,8 @@ public record Configuration(List<Member> members) {
     }
 
     public boolean isVoter(NodeId id) {
-        return members.stream().anyMatch(member -> member.voter && member.id.equals(id));
+        Member member = member(id);
+        return member != null && member.voter;
     }
 
     /**

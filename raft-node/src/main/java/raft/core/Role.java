@@ -14,46 +14,49 @@ import java.util.function.ToLongFunction;
  * The role of a node (Figure 4), with the state that exists only while the node has this role.
  * {@link Transitions} changes the role.
  */
-sealed interface Role {
-    RoleName name();
+abstract sealed class Role {
+    /** A field, because the role is read several times in every step. */
+    private final RoleName name;
+
+    private Role(RoleName name) {
+        this.name = name;
+    }
+
+    RoleName name() {
+        return name;
+    }
 
     /** Follows a leader, or waits for one. */
-    final class Follower implements Role {
+    static final class Follower extends Role {
         final @Nullable NodeId leader;
 
         final ForwardedReads reads = new ForwardedReads();
 
         Follower(@Nullable NodeId leader) {
+            super(RoleName.FOLLOWER);
             this.leader = leader;
-        }
-
-        @Override
-        public RoleName name() {
-            return RoleName.FOLLOWER;
         }
     }
 
     /** Asks the other voters whether it could win, before it raises the term (thesis §9.6). */
-    final class PreCandidate implements Role {
+    static final class PreCandidate extends Role {
         final TreeSet<NodeId> granted = new TreeSet<>();
 
-        @Override
-        public RoleName name() {
-            return RoleName.PRE_CANDIDATE;
+        PreCandidate() {
+            super(RoleName.PRE_CANDIDATE);
         }
     }
 
     /** Has voted for itself and asks for votes (§5.2). Its own vote counts once it is durable. */
-    final class Candidate implements Role {
+    static final class Candidate extends Role {
         final TreeSet<NodeId> granted = new TreeSet<>();
 
-        @Override
-        public RoleName name() {
-            return RoleName.CANDIDATE;
+        Candidate() {
+            super(RoleName.CANDIDATE);
         }
     }
 
-    final class Leader implements Role {
+    static final class Leader extends Role {
         /** Replication state of all members except this node. */
         final TreeMap<NodeId, Progress> progress = new TreeMap<>();
 
@@ -94,13 +97,9 @@ sealed interface Role {
         @Nullable Transfer transfer;
 
         Leader(long termStartIndex, long nowNanos) {
+            super(RoleName.LEADER);
             this.termStartIndex = termStartIndex;
             this.leaseEndNanos = nowNanos;
-        }
-
-        @Override
-        public RoleName name() {
-            return RoleName.LEADER;
         }
 
         /**

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * The links to other nodes. There is one link to each node in the settings, to each member and to
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
  */
 public final class Peers<L extends Peers.Link> {
     private static final int GUEST_COUNT_MAX = 32;
+    private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
     private final Hello self;
     private final Map<NodeId, NodeConfig.Address> settings;
@@ -230,7 +232,7 @@ public final class Peers<L extends Peers.Link> {
     /** Parses HOST:PORT. Returns null for anything else. */
     static NodeConfig.@Nullable Address parse(String text) {
         int colon = text.lastIndexOf(':');
-        if (colon < 1 || !text.substring(colon + 1).matches("[0-9]{1,5}")) {
+        if (colon < 1 || !PORT.matcher(text.substring(colon + 1)).matches()) {
             return null;
         }
         String host = text.substring(0, colon);

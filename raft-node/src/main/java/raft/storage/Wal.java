@@ -53,7 +53,7 @@ public final class Wal implements Closeable {
     /** Damaged files get this prefix and stay until the node is repaired. */
     private static final String ASIDE = "damaged-";
 
-    private static final int BUFFER_BYTES_INITIAL = 64 << 10;
+    private static final int BUFFER_BYTES_INITIAL = 4 << 10;
     private static final int BUFFER_BYTES_KEPT = 4 << 20;
     private static final int ZEROS_BYTES = 256 << 10;
 

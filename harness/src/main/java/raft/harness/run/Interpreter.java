@@ -471,12 +471,8 @@ public final class Interpreter {
                 armed.put(fault, mark);
             }
         }
-        for (Map.Entry<PlannedFault, Long> entry : List.copyOf(armed.entrySet())) {
-            PlannedFault fault = entry.getKey();
-            if (isTriggered(fault, entry.getValue())) {
-                armed.remove(fault);
-                inject(fault, nowMillis + fault.durationMillis());
-            }
+        if (!armed.isEmpty()) {
+            injectTriggered(nowMillis);
         }
         if (!installing.isEmpty() || !healing.isEmpty()) {
             changedMillis = nowMillis;
@@ -496,6 +492,16 @@ public final class Interpreter {
             }
         }
         return nextMillis * 1_000_000;
+    }
+
+    private void injectTriggered(long nowMillis) {
+        for (Map.Entry<PlannedFault, Long> entry : List.copyOf(armed.entrySet())) {
+            PlannedFault fault = entry.getKey();
+            if (isTriggered(fault, entry.getValue())) {
+                armed.remove(fault);
+                inject(fault, nowMillis + fault.durationMillis());
+            }
+        }
     }
 
     /** Returns whether a fault waits for an event now, because its time has come. */

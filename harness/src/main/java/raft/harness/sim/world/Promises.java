@@ -1,7 +1,8 @@
 package raft.harness.sim.world;
 
 import java.util.Arrays;
-import java.util.TreeMap;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The promises that nodes sent to each other: votes, acknowledged entries and heartbeat replies. A
@@ -10,57 +11,63 @@ import java.util.TreeMap;
 final class Promises {
     private final int nodeCount;
 
-    /** The candidate that each voter voted for, or -1; by term, then by the voter's number. */
-    private final TreeMap<Long, int[]> votes = new TreeMap<>();
+    /** Never iterated, so its order does not matter. */
+    private final Map<Long, Term> terms = new HashMap<>();
+
+    /** The term that was used last. Most messages are of the same term as the one before. */
+    private Term last;
 
     /**
-     * The highest index that each follower acknowledged; by term, then by the follower's number.
+     * The promises of one term. Each array is indexed by the node's number.
+     *
+     * @param votes the candidate that each node voted for, or -1
+     * @param acknowledged the highest index that each follower acknowledged
+     * @param rounds the newest heartbeat round that reached each follower
      */
-    private final TreeMap<Long, long[]> acknowledged = new TreeMap<>();
-
-    /** The newest heartbeat round that reached each follower; by term, then by its number. */
-    private final TreeMap<Long, long[]> rounds = new TreeMap<>();
+    private record Term(long number, int[] votes, long[] acknowledged, long[] rounds) {}
 
     Promises(int nodeCount) {
         this.nodeCount = nodeCount;
+        this.last = terms.computeIfAbsent(0L, this::newTerm);
+    }
+
+    private Term of(long term) {
+        if (last.number != term) {
+            last = terms.computeIfAbsent(term, this::newTerm);
+        }
+        return last;
+    }
+
+    private Term newTerm(long number) {
+        int[] votes = new int[nodeCount];
+        Arrays.fill(votes, -1);
+        return new Term(number, votes, new long[nodeCount], new long[nodeCount]);
     }
 
     void votePromised(long term, int voter, int candidate) {
-        votes.computeIfAbsent(
-                                term,
-                                ignored -> {
-                                    int[] none = new int[nodeCount];
-                                    Arrays.fill(none, -1);
-                                    return none;
-                                })[voter] =
-                candidate;
+        of(term).votes[voter] = candidate;
     }
 
     void indexAcknowledged(long term, int follower, long index) {
-        long[] indexes = acknowledged.computeIfAbsent(term, ignored -> new long[nodeCount]);
-        indexes[follower] = Math.max(indexes[follower], index);
+        of(term).acknowledged[follower] = Math.max(acknowledgedIndex(term, follower), index);
     }
 
     void roundHeard(long term, int follower, long round) {
-        long[] ofTerm = rounds.computeIfAbsent(term, ignored -> new long[nodeCount]);
-        ofTerm[follower] = Math.max(ofTerm[follower], round);
+        of(term).rounds[follower] = Math.max(heardRound(term, follower), round);
     }
 
     /** Returns the newest heartbeat round of this term that reached a follower, or 0. */
     long heardRound(long term, int follower) {
-        long[] ofTerm = rounds.get(term);
-        return ofTerm == null ? 0 : ofTerm[follower];
+        return of(term).rounds[follower];
     }
 
     /** Returns whether the voter promised its vote of this term to the candidate. */
     boolean votedFor(long term, int voter, int candidate) {
-        int[] ofTerm = votes.get(term);
-        return ofTerm != null && ofTerm[voter] == candidate;
+        return of(term).votes[voter] == candidate;
     }
 
     /** Returns the highest index that a follower acknowledged in this term, or 0. */
     long acknowledgedIndex(long term, int follower) {
-        long[] ofTerm = acknowledged.get(term);
-        return ofTerm == null ? 0 : ofTerm[follower];
+        return of(term).acknowledged[follower];
     }
 }

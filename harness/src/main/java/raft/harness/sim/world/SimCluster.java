@@ -33,9 +33,9 @@ import raft.harness.sim.world.Happening.Kind;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -77,7 +77,7 @@ public final class SimCluster implements Steppable {
     private final SimUpkeep upkeep = new SimUpkeep(this);
     private final LoneClient loneClient = new LoneClient(this);
     private final List<String> names;
-    private final TreeMap<String, SimNode> nodesByName = new TreeMap<>();
+    private final Map<String, SimNode> nodesByName = new HashMap<>();
     private final Agenda agenda = new Agenda();
     private final ArrayDeque<Completion> completions = new ArrayDeque<>();
 
@@ -154,6 +154,7 @@ public final class SimCluster implements Steppable {
     @Override
     public List<String> everyNode() {
         return nodesByName.keySet().stream()
+                .sorted()
                 .filter(name -> names.contains(name) || !view(name).voters().isEmpty())
                 .toList();
     }
