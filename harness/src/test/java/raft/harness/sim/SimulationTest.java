@@ -31,10 +31,11 @@ final class SimulationTest {
     /**
      * These scenarios once found bugs. They are files, because the plan of a seed can change. Seed
      * 278 found an answer to a heartbeat that confirmed reads of a later term. Seeds 469 and 624
-     * found rules of the simulator that were too strict.
+     * found rules of the simulator that were too strict. Seed 100674 found a known limit of the
+     * node, which {@code SimCluster.losesDisk} now avoids.
      */
     @ParameterizedTest
-    @ValueSource(longs = {278, 469, 624})
+    @ValueSource(longs = {278, 469, 624, 100674})
     void scenarioThatOnceFoundABugBreaksNoRule(long seed) throws IOException {
         Path file = Path.of("src/test/resources/scenarios/seed-" + seed + ".json");
         SimRun.Result result = SimRun.run(ScenarioFile.read(file), NodeCode.right(), null);
@@ -51,7 +52,8 @@ final class SimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"C5", "C6", "C8", "E1", "E12", "L1", "L2", "P1", "P6", "R2", "V1"})
+    @ValueSource(
+            strings = {"C5", "C6", "C8", "E1", "E12", "L1", "L2", "P1", "P6", "R2", "T6", "V1"})
     void plantedBugIsCaughtWithinAFewSeeds(String id) throws IOException {
         NodeCode code = NodeCode.planted(PlantedBug.named(id), SOURCES);
         assertThat(IntStream.rangeClosed(1, 20))

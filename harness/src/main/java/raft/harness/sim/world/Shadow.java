@@ -182,6 +182,15 @@ final class Shadow {
     }
 
     /**
+     * Returns whether this node uses a configuration that the other node's log lacks, although that
+     * log has entries of a later term.
+     */
+    boolean hasMembersOverruledBy(Shadow other) {
+        long term = memory.termAt(membersIndex());
+        return other.memory.termAt(membersIndex()) != term && other.memory.lastTerm() > term;
+    }
+
+    /**
      * The configuration that was compared last. It and its voters stay the same objects until they
      * change.
      */

@@ -60,8 +60,8 @@ public final class SimCluster implements Steppable {
     private static final int ENCODED_SHARE = 8;
 
     /**
-     * In runs with operators, so many requests to take over are slow. They are rare, and dangerous
-     * only if they come late.
+     * Share of the TimeoutNow messages that are slow in runs with operators. These messages are
+     * rare, and dangerous only if they arrive late.
      */
     private static final int SLOW_HANDOVER_PERMILLE = 400;
 
@@ -688,13 +688,16 @@ public final class SimCluster implements Steppable {
      * Replaces the disk of a member with an empty one, unless too few intact logs would be left.
      * The operators then remove the member.
      *
-     * <p>Does nothing unless all nodes know the newest configuration. A node that catches up later
-     * cannot know which disk a member had, so it would trust the empty one. This is a known limit
-     * of the node.
+     * <p>Does nothing in two cases, which are known limits of the node. A node that does not know
+     * the newest configuration yet would trust the empty disk. And a node with an abandoned
+     * configuration may need this member's vote to elect a leader.
      */
     void losesDisk(SimNode node) {
         long newest = watch.membersIndex();
         if (nodes.stream().anyMatch(one -> !one.isUnused() && !one.knowsMembers(newest))) {
+            return;
+        }
+        if (nodes.stream().anyMatch(one -> one.shadow.hasMembersOverruledBy(node.shadow))) {
             return;
         }
         String lost =

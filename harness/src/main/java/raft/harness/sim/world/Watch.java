@@ -443,8 +443,7 @@ final class Watch {
                                 || shadow.askedToTakeOverNanos == world.nowNanos(),
                         "handing over (thesis §3.10)",
                         node,
-                        () -> "leaves the cluster and asks nobody to take over");
-
+                        () -> "leaves the cluster without asking a voter to take over");
                 if (transition.from() == RoleName.LEADER
                         && transition.leader() == null
                         && contactNanos(node) > world.options.electionTimeoutNanos()) {
