@@ -169,8 +169,9 @@ final class EtcdClientsTest {
     @Test
     void silenceAfterAWriteIsUncertain() throws Exception {
         silent = true;
+        // The timeout must not end before the connection is open.
         Completion.Operation ended =
-                run(new Invocation(3, "n1", "write", Value.of(7), Value.of(5), SECOND / 5));
+                run(new Invocation(3, "n1", "write", Value.of(7), Value.of(5), 2 * SECOND));
         assertThat(ended.type()).isEqualTo(Type.INFO);
         assertThat(ended.error()).isEqualTo("timeout");
         assertThat(ended.value()).isEqualTo(Value.of(5));

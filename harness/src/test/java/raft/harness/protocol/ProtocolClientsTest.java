@@ -34,6 +34,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 @Timeout(60)
@@ -194,11 +195,18 @@ class ProtocolClientsTest {
     @Test
     void noReplyInTimeLeavesItUncertainAndTheConnectionIsThrownAway() throws Exception {
         ScriptedNode node = node(_ -> new Step.Hang());
-        ProtocolClients clients = clients(node);
+        // Time passes only after the request has arrived, however slow the machine is.
+        AtomicLong now = new AtomicLong();
+        ProtocolClients clients =
+                open(new ProtocolClients(Map.of("n1", node.address()), now::get, completions::add));
         clients.invoke(write(0, SHORT_NANOS));
+        node.received.take();
+        now.addAndGet(SHORT_NANOS);
         assertThat(text(next())).isEqualTo("INFO 1 timeout");
         assertThat(node.closedByClient.take()).isEqualTo("closed");
         clients.invoke(new Invocation(10, "n1", "read", X, Value.NIL, SHORT_NANOS));
+        node.received.take();
+        now.addAndGet(SHORT_NANOS);
         assertThat(text(next())).isEqualTo("FAIL nil timeout");
         assertThat(node.closedByClient.take()).isEqualTo("closed");
     }

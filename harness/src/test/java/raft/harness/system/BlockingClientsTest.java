@@ -134,7 +134,8 @@ final class BlockingClientsTest {
     @Test
     void aRequestThatHangsTimesOutAndItsSessionIsReplaced() throws Exception {
         onRequest = this::hang;
-        Completion.Operation ended = run(invocation("n1", "write", Value.of(5), SECOND / 10));
+        // The timeout must not end before the session is open.
+        Completion.Operation ended = run(invocation("n1", "write", Value.of(5), 2 * SECOND));
         assertThat(ended.type()).isEqualTo(Type.INFO);
         assertThat(ended.error()).isEqualTo("timeout");
         assertThat(closedSessions.poll(20, TimeUnit.SECONDS)).isEqualTo(1);
