@@ -215,12 +215,22 @@ final class CheckCommandTest {
     private static void bomb(Path file, byte filling) throws IOException {
         byte[] megabyte = new byte[1 << 20];
         Arrays.fill(megabyte, filling);
-        try (var packed = new GZIPOutputStream(Files.newOutputStream(file))) {
-            packed.write(HEADER.getBytes(StandardCharsets.UTF_8));
+        byte[] packed = packed(megabyte);
+        // A gzip file may consist of many packed parts.
+        try (var out = Files.newOutputStream(file)) {
+            out.write(packed(HEADER.getBytes(StandardCharsets.UTF_8)));
             for (int i = 0; i < 300; i++) {
-                packed.write(megabyte);
+                out.write(packed);
             }
         }
+    }
+
+    private static byte[] packed(byte[] content) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new GZIPOutputStream(bytes)) {
+            out.write(content);
+        }
+        return bytes.toByteArray();
     }
 
     @Test
