@@ -230,15 +230,6 @@ public final class DockerCluster extends ContainerCluster {
         return system.whyNoLeader();
     }
 
-    /** Returns the client port of each node, as an address that is reachable from this machine. */
-    public Map<String, InetSocketAddress> clientAddresses() {
-        return containers.addresses(Pod::client);
-    }
-
-    public Map<String, InetSocketAddress> httpAddresses() {
-        return containers.addresses(Pod::http);
-    }
-
     /** Returns a node's pod, for tests that check the containers themselves. */
     public Pod pod(String node) {
         return containers.pods().stream()
