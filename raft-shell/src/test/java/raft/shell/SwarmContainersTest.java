@@ -16,6 +16,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.regex.Pattern;
 @Tag("apart")
 final class SwarmContainersTest {
     private static final String SWARM = CommandRun.HOME.resolve("docker/swarm").toString();
+    private static final String BASE = "raftlab-test/lab-base";
     private static final String NIGHT =
             "nightly --rounds 1 --workload register,queue --faults kill --nodes 3 --cluster sim"
                     + " --canary none --time-limit 10s --seed 5 --output json";
@@ -39,20 +41,26 @@ final class SwarmContainersTest {
     @TempDir private Path folder;
 
     @BeforeAll
-    static void twoEnginesFormSwarm() throws Exception {
+    static void twoEnginesFormSwarm(@TempDir Path context) throws Exception {
         CommandRun.requireContainers();
         Path jar = CommandRun.HOME.resolve("raft-node/target/raft-node.jar");
         String debian;
         try (Engine engine = Engine.connect()) {
             debian = Images.ensure(engine, new ImageSource.NodeJar(jar), System.out::println).net();
         }
+        // The shards live for a few seconds, too short for the optimising compiler to pay off.
+        Files.writeString(
+                context.resolve("Dockerfile"),
+                "FROM " + debian + "\nENV RAFT_JAVA_OPTIONS=-XX:TieredStopAtLevel=1\n");
+        CommandRun.lines("docker", "build", "-t", BASE, context.toString());
         CommandRun.lines(
-                "env", "BASE=" + debian, CommandRun.HOME.resolve("docker/release") + "", "--image");
+                "env", "BASE=" + BASE, CommandRun.HOME.resolve("docker/release") + "", "--image");
         String version =
                 CommandRun.lines(CommandRun.HOME.resolve("raft") + "", "--version").getLast();
-        manager =
-                CommandRun.lines(SWARM, "up", "raftlab/lab:" + version.replaceFirst(".* ", ""))
-                        .getLast();
+        String lab = "raftlab/lab:" + version.replaceFirst(".* ", "");
+        manager = CommandRun.lines(SWARM, "up", lab).getLast();
+        // The two engines have their own copies now.
+        CommandRun.lines("docker", "image", "rm", "-f", lab, BASE);
     }
 
     @AfterAll
