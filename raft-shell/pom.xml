@@ -161,6 +161,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables><raft.home>${project.basedir}/..</raft.home></systemPropertyVariables>
+          <!-- In this order, the last tests are short, and all JVMs end at about the same time. -->
+          <runOrder>reversealphabetical</runOrder>
         </configuration>
         <executions>
           <execution>
