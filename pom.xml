@@ -193,18 +193,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Maven itself may run on Java 17. This plugin finds an installed JDK 25, which compiles and tests. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,)</version></configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -222,6 +210,26 @@
   </build>
 
   <profiles>
+    <!-- If Maven runs on an older Java, this plugin finds an installed JDK 25, which compiles and tests. -->
+    <profile>
+      <id>older-java</id>
+      <activation><jdk>(,25)</jdk></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.3.0</version>
+            <executions>
+              <execution>
+                <goals><goal>select-jdk-toolchain</goal></goals>
+                <configuration><version>[25,)</version></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Runs only the long tests: mvn -Pnightly -Dquick test -->
     <profile>
       <id>nightly</id>
