@@ -50,6 +50,9 @@ public final class LiveChecker {
     /** Rough memory cost of a waiting event. */
     private static final int WAITING_BYTES = 300;
 
+    /** Number of operations between two checks of the memory budget. */
+    private static final int MEMORY_CHECK_OPERATIONS = 512;
+
     private final Model model;
     private final Meter meter;
     private final Meter.Gauge gauge;
@@ -81,7 +84,7 @@ public final class LiveChecker {
         int operation = -1;
         @Nullable Track track;
 
-        /** The change that began last, among those that ended before this operation began. */
+        /** The part's {@link Track#change} at the moment when this operation began. */
         @Nullable Waiting changedBefore;
 
         Waiting(HistoryEvent event, @Nullable Waiting invocation) {
@@ -98,7 +101,7 @@ public final class LiveChecker {
         final Deque<HistoryEvent> latest = new ArrayDeque<>();
         boolean lost;
 
-        /** The change that began last, among those that have ended. */
+        /** The write or successful cas that began last, among those that have ended. */
         @Nullable Waiting change;
 
         Track(Value name, GeneralSearch search, Meter.Gauge gauge) {
@@ -132,7 +135,7 @@ public final class LiveChecker {
     }
 
     /**
-     * Takes the next event. Returns at once if a violation is already known.
+     * Takes the next event.
      *
      * @throws IllegalArgumentException if the event does not fit: a completion without an
      *     invocation, or a second open operation of one process
@@ -149,8 +152,8 @@ public final class LiveChecker {
                         "event " + event.index() + ": the process has an open operation");
             }
             enqueue(begin);
-            if (((long) waiting.size() & 1023) == 1023) {
-                holdBackNoMoreThanFits();
+            if (operationCount % MEMORY_CHECK_OPERATIONS == 0 && !stopped) {
+                stopIfWaitingEventsDoNotFit();
             }
         } else {
             Waiting begin = open.remove(event.process());
@@ -175,7 +178,7 @@ public final class LiveChecker {
         release();
     }
 
-    private void holdBackNoMoreThanFits() {
+    private void stopIfWaitingEventsDoNotFit() {
         Waiting oldest = waiting.getFirst();
         if (explanation == null && !gauge.allows((long) waiting.size() * WAITING_BYTES)) {
             waiting.clear();

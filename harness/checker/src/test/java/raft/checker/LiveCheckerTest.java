@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
+import raft.checker.history.Value;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
@@ -62,6 +63,27 @@ class LiveCheckerTest {
             }
         }
         assertThat(certainCount).isGreaterThan(750);
+    }
+
+    @Test
+    void givesUpIfOneOpenOperationHoldsBackMoreThanFits() {
+        var live = new LiveChecker(Models.CAS_REGISTER, 1 << 20);
+        live.add(write(0, 0, HistoryEvent.Type.INVOKE));
+        for (int index = 1; index < 20_000; index += 2) {
+            live.add(write(index, 1, HistoryEvent.Type.INVOKE));
+            live.add(write(index + 1, 1, HistoryEvent.Type.OK));
+        }
+
+        assertThat(live.verdict())
+                .isInstanceOfSatisfying(
+                        Verdict.Unknown.class,
+                        unknown ->
+                                assertThat(unknown.reason()).contains("(event 0) has not ended"));
+    }
+
+    private static HistoryEvent write(long index, long process, HistoryEvent.Type type) {
+        return new HistoryEvent(
+                index, index, process, type, "write", Value.NIL, Value.of(1), null, null, 0, 0);
     }
 
     private static Verdict live(List<HistoryEvent> events, Model model) {
