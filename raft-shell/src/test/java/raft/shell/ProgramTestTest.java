@@ -8,6 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.faults.FaultPlan;
+import raft.harness.sim.Scenario;
+import raft.harness.sim.ScenarioFile;
+import raft.harness.sim.SimOptions;
 import raft.shell.live.Session;
 
 import java.io.IOException;
@@ -132,6 +136,24 @@ final class ProgramTestTest {
                 .isZero();
         assertThat(out.toString())
                 .endsWith("Search more: ./raft sim run --bin " + RAFT + " --time-limit 3s\n");
+    }
+
+    @Test
+    void shrunkScenarioWithoutOperationsPassesWithACorrectProgram() throws IOException {
+        Path small = folder.resolve("small.json");
+        ScenarioFile.write(
+                small,
+                new Scenario(
+                        SimOptions.defaults(1, 3),
+                        new FaultPlan(List.of()),
+                        500_000_000L,
+                        60,
+                        6,
+                        500_000_000L,
+                        "register",
+                        List.of()));
+
+        assertThat(test("--bin", RAFT, "--replay", small.toString())).as(out + "\n" + err).isZero();
     }
 
     @Test

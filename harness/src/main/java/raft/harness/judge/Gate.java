@@ -115,6 +115,13 @@ public record Gate(String name, boolean passed, String words) {
         if (nodeCount > 1) {
             leaderChanged(record, gates);
         }
+        gates.addAll(ofFinalPhase(record));
+        return List.copyOf(gates);
+    }
+
+    /** Judges only whether the cluster answered again after all faults were gone. */
+    public static List<Gate> ofFinalPhase(RunRecord record) {
+        List<Gate> gates = new ArrayList<>();
         gates.add(finalReads(record));
         FinalStates states = record.finalStates();
         if (states != null && states.isTold()) {

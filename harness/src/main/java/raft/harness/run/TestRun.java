@@ -447,19 +447,7 @@ public final class TestRun {
             judgments.add(Judgment.of(verdict));
         }
         judgeNodes();
-        List<Gate> gates =
-                recorded
-                        ? Gate.judge(
-                                record,
-                                workload.functions(),
-                                !drawsPlan,
-                                choice,
-                                // A slow program makes its clients slow, so the rate is not
-                                // checked.
-                                parameters.cluster().equals(PROGRAMS) ? 0 : parameters.rate(),
-                                parameters.concurrency(),
-                                parameters.nodes())
-                        : List.of();
+        List<Gate> gates = recorded ? gates() : List.of();
         gates.forEach(gate -> judgments.add(gate.judgment()));
         Results results = results(verdict, gates, checkSeconds);
         try {
@@ -469,6 +457,22 @@ public final class TestRun {
         }
         writePage();
         return results;
+    }
+
+    private List<Gate> gates() {
+        // A shrunk run tests little on purpose. It only asks whether one failure still occurs.
+        if (workload.isShrunk()) {
+            return Gate.ofFinalPhase(record);
+        }
+        return Gate.judge(
+                record,
+                workload.functions(),
+                !drawsPlan,
+                choice,
+                // A slow program makes its clients slow, so the rate is not checked.
+                parameters.cluster().equals(PROGRAMS) ? 0 : parameters.rate(),
+                parameters.concurrency(),
+                parameters.nodes());
     }
 
     /**

@@ -103,6 +103,11 @@ final class ScriptedWorkload implements Workload {
     }
 
     @Override
+    public boolean isShrunk() {
+        return true;
+    }
+
+    @Override
     public Retry retry() {
         return original.retry();
     }

@@ -56,6 +56,11 @@ public interface Workload {
         return false;
     }
 
+    /** Whether it only repeats the few operations that are left of a shrunk run. */
+    default boolean isShrunk() {
+        return false;
+    }
+
     /** How clients handle operations whose outcome is unknown. */
     default Retry retry() {
         return Retry.NEVER;
