@@ -22,18 +22,9 @@ final class SimRunTest {
     void failureOfASearchIsExplainedWithoutItsEvents() {
         Commands commands = new Commands(root);
         Commands.Ended search =
-                commands.run(
-                        "sim",
-                        "run",
-                        "--count",
-                        "9",
-                        "--time-limit",
-                        "5s",
-                        "--bug",
-                        "C6",
-                        "--no-shrink");
+                commands.run("sim", "run", "--time-limit", "5s", "--bug", "C6", "--no-shrink");
         assertThat(search.out())
-                .contains(" of 9 runs failed")
+                .containsPattern("\n[56] of [0-9]+ runs failed; to search on, use --count\n")
                 .endsWith("To explain: ./raft why --store " + root + "\n");
 
         Commands.Ended why = commands.run("why");

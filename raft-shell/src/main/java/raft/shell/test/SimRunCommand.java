@@ -61,6 +61,9 @@ final class SimRunCommand implements Callable<Integer> {
     /** With this many one-minute runs, every situation should occur many times. */
     private static final int ENOUGH_SEEDS = 2_000;
 
+    /** Without --count or --budget, a search stops after this many failures. */
+    private static final int ENOUGH_FAILURES = 5;
+
     private static final int FULL_SECONDS = 60;
     private static final int SHRUNK_MAX = 3;
     private static final int SHRINK_SECONDS = 20;
@@ -68,7 +71,9 @@ final class SimRunCommand implements Callable<Integer> {
     @Option(
             names = "--count",
             paramLabel = "N",
-            description = "number of seeds (default: 1000; with --budget: no limit)")
+            description =
+                    "number of seeds (default: 1000, or until five have failed; with --budget: no"
+                            + " limit)")
     @Nullable Integer givenCount;
 
     private int count;
@@ -148,6 +153,8 @@ final class SimRunCommand implements Callable<Integer> {
     private @Nullable ProgramRuns runs;
 
     private @Nullable ProgressLine progress;
+
+    private int failureCount;
 
     private final TreeMap<String, Long> firstSeedOfRule = new TreeMap<>();
 
@@ -298,7 +305,12 @@ final class SimRunCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return !shards.failFast;
+        failureCount++;
+        return !shards.failFast && !hasEnoughFailures();
+    }
+
+    private boolean hasEnoughFailures() {
+        return givenCount == null && budget == 0 && failureCount >= ENOUGH_FAILURES;
     }
 
     private void print(CampaignFolder.Failure failure, CampaignFolder.Parameters parameters) {
@@ -392,7 +404,7 @@ final class SimRunCommand implements Callable<Integer> {
         if (!missing.isEmpty()) {
             print(ShardFolders.words(missing));
         }
-        print(totals.words());
+        print(totals.words() + (hasEnoughFailures() ? "; to search on, use --count" : ""));
         print("Saved in " + ShortPath.of(folder.path()));
         if (totals.failureCount() > 0) {
             print(
