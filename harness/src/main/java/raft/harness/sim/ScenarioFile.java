@@ -86,14 +86,14 @@ public final class ScenarioFile {
                         "operationTimeoutNanos",
                         LongNode.valueOf(Scenario.OPERATION_TIMEOUT_NANOS));
             }
-            Document document = JSON.treeToValue(tree, Document.class);
-            if (document == null || document.schema != SCHEMA) {
+            if (tree.path("schema").asInt(0) != SCHEMA) {
                 throw new IOException(
                         file
                                 + " is not a scenario of schema "
                                 + SCHEMA
                                 + "; replay it with the version of the lab that wrote it");
             }
+            Document document = JSON.treeToValue(tree, Document.class);
             List<Step> script = document.script;
             List<String> members = Scenario.members(document.options);
             return new Scenario(
@@ -113,7 +113,7 @@ public final class ScenarioFile {
         }
     }
 
-    /** Adds the options that older files lack, with values that switch them off. */
+    /** Adds the options that older files lack, with values that keep their runs the same. */
     public static JsonNode completed(JsonNode document) {
         if (document.path("options").path("upkeep") instanceof ObjectNode upkeep) {
             upkeep.putIfAbsent("bulkNanos", LongNode.valueOf(0));

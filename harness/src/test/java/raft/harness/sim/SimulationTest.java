@@ -140,7 +140,7 @@ final class SimulationTest {
         Path file = Files.writeString(folder.resolve("bad.json"), "{\"schema\":7}");
         assertThatThrownBy(() -> ScenarioFile.read(file))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("bad.json");
+                .hasMessageContaining("bad.json is not a scenario of schema 2");
     }
 
     @Test
