@@ -110,6 +110,11 @@ public final class Verbs {
         if (faults != null) {
             TestCommand.listFaults(faults);
         }
+        CommandLine clock = tree.getSubcommands().get("clock");
+        if (clock != null) {
+            // An offset such as -200ms looks like an option.
+            clock.setUnmatchedOptionsArePositionalParams(true);
+        }
         return tree;
     }
 }

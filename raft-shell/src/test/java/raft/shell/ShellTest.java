@@ -87,6 +87,44 @@ final class ShellTest {
     }
 
     @Test
+    void clockCanBeSetBack() {
+        assertThat(script("up sim --nodes 3", "clock leader -200ms", "faults"))
+                .as("%s", out)
+                .isZero();
+        assertThat(afterLast("raft> faults")).contains("clock leader -200ms");
+    }
+
+    @Test
+    void diskFaultIsRecordedWithItsNumber() {
+        assertThat(script("up sim --nodes 3", "disk n1 slow 20", "faults")).as("%s", out).isZero();
+        assertThat(afterLast("raft> faults")).contains("disk n1 slow 20,");
+    }
+
+    @Test
+    void membershipFaultOfTheCatalogueIsHealed() {
+        assertThat(script("up sim --nodes 3", "inject membership-replace", "heal"))
+                .as("%s", out)
+                .isZero();
+        assertThat(afterLast("raft> heal")).contains("the voters are [n1, n2, n3]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"remove", "replace"})
+    void memberComesBackWhenItIsAdded(String change) {
+        assertThat(
+                        script(
+                                "up sim --nodes 3 --seed 7",
+                                "put x 1",
+                                "members " + change + " n2",
+                                "members add n2",
+                                "transfer n2",
+                                "get x --node n2"))
+                .as("%s", out)
+                .isZero();
+        assertThat(afterLast("raft> get")).contains("ok  1  (n2");
+    }
+
+    @Test
     void aLogIsShownFromTheIndexThatWasAskedFor() {
         assertThat(
                         script(

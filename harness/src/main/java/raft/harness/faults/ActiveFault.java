@@ -6,4 +6,12 @@ package raft.harness.faults;
  * @param id its number in the plan, unique in the run
  * @param kind label of its kind, for example "partition-leader-alone"
  */
-public record ActiveFault(long id, String kind, FaultAction action) {}
+public record ActiveFault(long id, String kind, FaultAction action) {
+    /** The kind of a change of members that a user makes in the shell. */
+    public static final String MEMBERSHIP_CHANGE = "membership-change";
+
+    /** Returns whether this change stays. Membership faults of the catalogue are healed. */
+    public boolean isPermanent() {
+        return kind.equals(MEMBERSHIP_CHANGE);
+    }
+}

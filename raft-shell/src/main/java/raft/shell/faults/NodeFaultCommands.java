@@ -222,8 +222,12 @@ public final class NodeFaultCommands {
                 "  sync-fails-once  one sync fails, and its data is lost",
                 "  power            power loss: unsynced data is lost",
                 "  bit-flip         one bit of old data changes",
-                "  log-end [BYTES]  the end of the log becomes zeros (default: one bit flips)",
+                "  log-end          one bit of the log's last record changes",
+                "  log-end BYTES    the log's last BYTES become zeros",
                 "  log-missing      the log is deleted",
+                "",
+                "After 'power', the node is down until you 'start' it. The last four kill the node,"
+                        + " damage its log, and start it again.",
                 "",
                 "Examples:",
                 "  disk n1 full",
@@ -283,7 +287,8 @@ public final class NodeFaultCommands {
                                                 + how
                                                 + "'; 'help disk' lists all of them");
                     };
-            return inject("disk " + word + " " + how, "disk-" + how, action);
+            String typed = "disk " + word + " " + how + (number == null ? "" : " " + number);
+            return inject(typed, "disk-" + how, action);
         }
     }
 }

@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.shell.live.FaultInForce;
@@ -93,6 +94,9 @@ public final class OperatorCommands {
                         + " add' brings it"
                         + " back, not 'heal'.",
                 "",
+                "'replace' removes a node and also deletes its data, so that 'members add' brings"
+                        + " it back empty.",
+                "",
                 "Examples:",
                 "  members",
                 "  members remove n2",
@@ -136,7 +140,11 @@ public final class OperatorCommands {
                         case "remove" -> new FaultAction.RemoveVoter(node);
                         default -> new FaultAction.ReplaceVoter(node);
                     };
-            return ask("members " + what + " " + node, "membership-" + what, action);
+            int status = ask("members " + what + " " + node, ActiveFault.MEMBERSHIP_CHANGE, action);
+            if (status == 0 && what.equals("replace") && !isJson()) {
+                say(node + " is removed and empty; 'members add " + node + "' brings it back");
+            }
+            return status;
         }
     }
 }

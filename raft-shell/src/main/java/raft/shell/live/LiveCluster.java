@@ -681,8 +681,7 @@ public final class LiveCluster implements AutoCloseable {
         if (change.injected()) {
             boolean lasts =
                     !(fault.action() instanceof FaultAction.RaftCommand
-                            // A membership change is permanent, so it is never healed.
-                            || fault.action() instanceof FaultAction.Membership
+                            || fault.isPermanent()
                             || fault.action() instanceof FaultAction.ClockReset);
             if (lasts && change.outcome().status() != FaultOutcome.Status.SKIPPED) {
                 faults.put(

@@ -16,6 +16,7 @@ import raft.harness.sim.Sometimes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
@@ -94,10 +95,11 @@ final class SimAdministration {
                 };
         if (outcome != null) {
             // Keep the fault if its healing was not proven, so that it can be healed again.
-            if (!change.injected() && outcome.status() != Status.INDETERMINATE) {
-                begun.remove(change.fault().id());
-                if (start.node != null) {
-                    start.node.claimed = false;
+            boolean healed = !change.injected() && outcome.status() != Status.INDETERMINATE;
+            if (healed || change.fault().isPermanent()) {
+                SimNode changed = Objects.requireNonNull(begun.remove(change.fault().id())).node;
+                if (changed != null) {
+                    changed.claimed = false;
                 }
             }
             world.complete(
