@@ -67,7 +67,7 @@ public final class NodeCore {
 
     private boolean stopped;
 
-    /** The repair target that was last logged; null if no entries are missing. */
+    /** How far the log must be repaired, as last logged; null if no entries are missing. */
     private @Nullable LogEnd repairTarget;
 
     /** What was last logged as full; null if there was enough space. */

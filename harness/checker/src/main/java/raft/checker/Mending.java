@@ -8,18 +8,17 @@ import raft.checker.history.Value;
 import java.util.Arrays;
 
 /**
- * Repairs an order of a register's operations. The order respects real time and explains every
- * answer except those of some refused cas: they are placed where the register has the value that
- * they expected. Around each such place, a stretch of the order is searched again. If that fails, a
- * longer stretch is tried.
+ * Repairs an order of a register's operations. The order respects real time, but it has one kind of
+ * flaw: a refused cas may stand at a place where it would have succeeded. The search then reorders
+ * a stretch of operations around that place. If that fails, it tries a longer stretch.
  *
  * <p>A stretch may be reordered on its own if the new order respects real time, starts with the
  * value before the stretch and ends with the value after it. All operations outside the stretch
  * stay on the same side of it.
  *
- * <p>A crashed operation that is not in the order yet may be added to the stretch. It must have
- * been invoked before some operation x that is in the stretch or before it. All operations after
- * the stretch ended after x began, so they also ended after the crashed operation began.
+ * <p>The stretch may also take a crashed operation that is not in the order yet, if it began before
+ * some operation x in or before the stretch. This respects real time: each operation that follows
+ * the stretch ended after x began, and so after the crashed operation began.
  */
 final class Mending {
     /**

@@ -27,9 +27,8 @@ import java.util.List;
  *       become done. They stay free, because they can also be placed later instead. This needs no
  *       branching. A pending write of the current value becomes done too, because it would change
  *       nothing.
- *   <li><em>Purpose</em>: before the completing operation x, the search places only writes whose
- *       value a pending operation needs. A write that is overwritten unseen is hidden, and a write
- *       that comes after x need not be placed yet.
+ *   <li><em>Purpose</em>: when an operation completes, the search places a write before it only if
+ *       a pending operation needs the write's value. Other writes are hidden or placed later.
  *   <li><em>Twins</em>: among equal pending operations, only the one that completes first is used.
  *       If a linearization uses the other one first, the two can be swapped, because both are
  *       pending. A crashed operation never completes, so it is used last.
@@ -583,8 +582,8 @@ final class RegisterSearch {
 
     /**
      * Returns whether placing a value now helps any operation. Writing the current value again
-     * helps only if another write must be hidden and a cas then takes the value. Otherwise the next
-     * write that is placed can hide it just as well.
+     * helps only if it hides another write, and a cas then expects the value. Without such a cas,
+     * the next write can hide the other write just as well.
      */
     private boolean purposeful(int value, int current, boolean someRefused, int usage) {
         if (value != current) {

@@ -10,14 +10,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts how often a configuration has used each class of crashed operations. A usage is the number
- * of one set of such counts; usage 0 means that nothing was used. A thousand crashed writes of the
+ * Counts how often a configuration has used each class of crashed operations. A usage is an id for
+ * one list of such counts; usage 0 means that nothing was used. A thousand crashed writes of the
  * same value cost no more than one, because they are counted and not kept as pending operations.
  *
- * <p>If values are unique, there are as many classes as crashed operations, and the counts that are
- * compared differ only in the latest classes. So the counts are kept in chunks. New counts share
- * all chunks but one with the counts that they were made from, and a shared chunk need not be
- * compared.
+ * <p>If values are unique, there are as many classes as crashed operations, and two usages usually
+ * differ only in the latest classes. So a usage keeps its counts in chunks. A new usage copies the
+ * one chunk that changes and shares all others, which then need no comparison.
  */
 final class Usages {
     private static final int CHUNK_BITS = 6;

@@ -86,7 +86,10 @@ final class Service {
                 wait -> rightWaits.computeIfAbsent(wait.fault, _ -> new ArrayList<>()).add(wait));
     }
 
-    /** Returns the kind of fault with the greatest difference, or null if no service is worse. */
+    /**
+     * Returns the kind of fault during which the wait is most clearly longer than with the correct
+     * node, or null if there is none.
+     */
     @Nullable Worse worse() {
         Worse worst = null;
         double greatest = CERTAIN;

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** Defines which faults the simulation supports. */
 public final class SimulatedFaults {
-    /** The usual families of faults, without the kinds that are not simulated. */
+    /** The default faults of a test, without the kinds that are not simulated. */
     public static final FaultChoice USUAL = FaultChoice.USUAL.within(impossible().keySet());
 
     /** Every simulated kind of fault, from all families. */
@@ -16,7 +16,7 @@ public final class SimulatedFaults {
 
     private SimulatedFaults() {}
 
-    /** Returns in one clause why the simulation cannot inject this fault; "" if it can. */
+    /** Returns why the simulation cannot inject this fault, or "" if it can. */
     public static String reason(FaultAction action) {
         return switch (action) {
             case FaultAction.Cut ignored -> "";

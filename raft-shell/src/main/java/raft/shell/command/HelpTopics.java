@@ -71,7 +71,7 @@ public final class HelpTopics {
         }
         lines.add("  'all' stands for all families, 'none' for no faults.");
         lines.add("  * only if you name it; its family does not include it");
-        lines.add("  + a recipe: a sequence of faults that found published bugs (only in tests)");
+        lines.add("  + a recipe: a sequence of faults that found real bugs; not for 'inject'");
         return lines;
     }
 

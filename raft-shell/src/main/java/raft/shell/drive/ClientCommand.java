@@ -83,7 +83,8 @@ public final class ClientCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "ID=HOST:PORT",
             description =
-                    "the nodes' client addresses, separated by commas; one is enough for reads")
+                    "the nodes' client addresses, separated by commas; the leader must be among"
+                            + " them")
     private List<String> endpoints = List.of();
 
     @Option(

@@ -17,7 +17,7 @@ public final class FaultCommands {
 
     @Command(
             name = "inject",
-            description = "Inject any fault by its name; 'help faults' lists all names.",
+            description = "Inject one kind of fault; 'help faults' lists all kinds.",
             footer = {
                 "",
                 "Examples:",
@@ -32,7 +32,10 @@ public final class FaultCommands {
         public Integer call() throws InterruptedException {
             if (!kinds().contains(name)) {
                 throw new UsageException(
-                        "unknown fault '" + name + "'; 'help faults' lists all names");
+                        "'"
+                                + name
+                                + "' is not a kind of fault; name one such as kill-one, not a"
+                                + " family or a recipe ('help faults' lists all)");
             }
             return inject("inject " + name, FaultKind.ofLabel(name));
         }

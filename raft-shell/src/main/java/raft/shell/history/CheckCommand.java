@@ -58,7 +58,9 @@ import java.util.stream.Stream;
         name = "check",
         mixinStandardHelpOptions = true,
         header = "Check recorded histories for linearizability",
-        description = "Check recorded histories for linearizability. Default: the latest run.",
+        description =
+                "Check recorded histories for linearizability. Default: the latest run, or the"
+                        + " shell's cluster if one is up.",
         footer = {
             "Reads JSON Lines, Jepsen's EDN and logs, and Porcupine's JSON, also gzipped.",
             "Examples:",

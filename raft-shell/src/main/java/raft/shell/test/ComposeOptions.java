@@ -47,7 +47,9 @@ final class ComposeOptions {
     @Option(
             names = "--leader",
             paramLabel = "URL|COMMAND",
-            description = "with --compose: a check that succeeds if {address} is the leader")
+            description =
+                    "with --compose: a URL that answers 200, or a command that exits with 0, only"
+                            + " if {address} is the leader")
     @Nullable String leader;
 
     private @Nullable ComposedSystem system;

@@ -102,7 +102,9 @@ final class ShardOptions {
 
     @Option(
             names = "--print-results",
-            description = "print all results as text for --merge, then exit with status 0")
+            description =
+                    "for jobs in Kubernetes: print the results into the job's log, which --merge"
+                            + " can read, and always exit with 0")
     private boolean printResults;
 
     @Spec(Spec.Target.MIXEE)

@@ -159,7 +159,10 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             names = "--faults",
             paramLabel = "LIST",
             completionCandidates = Candidates.Faults.class,
-            description = "what to break (default: " + USUAL_FAULTS + ")")
+            description =
+                    "what to break (default: "
+                            + USUAL_FAULTS
+                            + ", as far as the system supports them)")
     @Nullable String givenFaults;
 
     String faults = USUAL_FAULTS;
@@ -182,7 +185,9 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             names = "--rate",
             defaultValue = "200",
             paramLabel = "N",
-            description = "total requests per second (default: 200; other stores with faults: 100)")
+            description =
+                    "total requests per second (default: 200; 100 if another store is tested with"
+                            + " faults)")
     double rate;
 
     @Option(
@@ -191,8 +196,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             paramLabel = "N",
             converter = MaelstromOptions.Concurrency.Reader.class,
             description =
-                    "number of clients; 2n means two per node (default: 10; other stores with"
-                            + " faults: 20)")
+                    "number of clients; 2n means two per node (default: 10; 20 if another store is"
+                            + " tested with faults)")
     MaelstromOptions.Concurrency clients = new MaelstromOptions.Concurrency(10, false);
 
     int concurrency;

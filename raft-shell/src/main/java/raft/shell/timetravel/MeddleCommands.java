@@ -31,7 +31,8 @@ public final class MeddleCommands {
             description = "List what can happen next: messages, timers and fsyncs.",
             footer = {
                 "",
-                "m… is a message, t… a timer, d… an fsync, c… a client's step.",
+                "Labels start with m for a message, t for a timer, d for work of a disk, c for a"
+                        + " client, f for a fault, and o for anything else.",
                 "",
                 "Examples:",
                 "  pending",

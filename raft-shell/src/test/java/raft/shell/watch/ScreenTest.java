@@ -45,7 +45,7 @@ final class ScreenTest {
         return new Node(name, state, role, term, "n3", log(name, terms, commitIndex));
     }
 
-    /** n1 and n2 are cut off with the old leader, n4 is dead and n5 is paused. */
+    /** n1 and n2 are cut off from the others, n4 is dead and n5 is paused. */
     private static Snapshot partition() {
         return new Snapshot(
                 "5 simulated nodes, seed 7",
