@@ -193,6 +193,15 @@ final class ProgramTestTest {
     }
 
     @Test
+    void searchRefusesOptionsThatAProgramCannotUse() {
+        Commands commands = new Commands(folder);
+        assertThat(commands.run("sim", "run", "--bin", RAFT, "-w", "queue").err())
+                .contains("does not have the workload 'queue'");
+        assertThat(commands.run("sim", "run", "--bin", RAFT, "-w", "lin-kv", "--bug", "L1").err())
+                .contains("--bug changes the lab's own node");
+    }
+
+    @Test
     void mistakesAreSaidInOneSentence() {
         assertThat(test("--bin", "./nothing")).isEqualTo(254);
         assertThat(err.toString())

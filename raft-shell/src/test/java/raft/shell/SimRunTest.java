@@ -24,7 +24,8 @@ final class SimRunTest {
         Commands.Ended search =
                 commands.run("sim", "run", "--time-limit", "5s", "--bug", "C6", "--no-shrink");
         assertThat(search.out())
-                .containsPattern("\n[56] of [0-9]+ runs failed; to search on, use --count\n")
+                .containsPattern(
+                        "\n[56] of [0-9]+ runs failed; stopped early, use --count for more\n")
                 .endsWith("To explain: ./raft why --store " + root + "\n");
 
         Commands.Ended why = commands.run("why");

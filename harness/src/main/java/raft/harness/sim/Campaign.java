@@ -27,6 +27,9 @@ import java.util.stream.Stream;
  * Runs many seeds on several threads. Each run stays on one thread and shares no state with others.
  */
 public final class Campaign {
+    /** The rule that a run reports if the simulator itself threw an exception. */
+    public static final String SIMULATOR_FAILED = "simulator";
+
     private static final long PROGRESS_NANOS = 5_000_000_000L;
     private static final int UNKNOWN_NAMED_MAX = 10;
 
@@ -187,7 +190,7 @@ public final class Campaign {
                 // A failure of the simulator says nothing about the node, but it must be reported.
                 result =
                         new SimRun.Result(
-                                Judgment.violation("simulator", "the simulator failed: " + e),
+                                Judgment.violation(SIMULATOR_FAILED, "the simulator failed: " + e),
                                 0,
                                 0,
                                 0,

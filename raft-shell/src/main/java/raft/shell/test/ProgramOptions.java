@@ -14,9 +14,13 @@ import raft.shell.live.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 
 /** The option {@code --bin}, for all commands that can run a program of the user. */
 public final class ProgramOptions {
+    /** Workloads that Maelstrom's protocol supports. */
+    private static final Set<String> WORKLOADS = Set.of("register", "cas-register", "echo");
+
     @Option(
             names = "--bin",
             paramLabel = "PROGRAM",
@@ -63,8 +67,15 @@ public final class ProgramOptions {
         return abilities;
     }
 
-    /** Returns runs in virtual time, or fails if the program does not support it. */
-    public ProgramRuns runs() throws IOException, InterruptedException {
+    /**
+     * Returns runs in virtual time, or fails if the program does not support it.
+     *
+     * @param bug the value of --bug, which must be null
+     */
+    public ProgramRuns runs(@Nullable String bug) throws IOException, InterruptedException {
+        if (bug != null) {
+            throw new UsageException("--bug changes the lab's own node; leave it out with --bin");
+        }
         find(List.of());
         if (!contact(List.of("n1", "n2", "n3")).steps()) {
             throw new UsageException(
@@ -75,9 +86,21 @@ public final class ProgramOptions {
         return new ProgramRuns(program(), abilities);
     }
 
-    /** Returns the given workload, or "register" by default. */
+    /**
+     * Returns the given workload, or "register" by default.
+     *
+     * @throws UsageException if programs cannot run this workload
+     */
     public String workload(@Nullable String given) {
-        return given == null ? "register" : MaelstromOptions.workload(given);
+        String workload = given == null ? "register" : MaelstromOptions.workload(given);
+        String name = workload.replaceFirst(":.*", "");
+        if (!WORKLOADS.contains(name)) {
+            throw new UsageException(
+                    "Maelstrom's protocol does not have the workload '"
+                            + name
+                            + "'; use register, cas-register or echo");
+        }
+        return workload;
     }
 
     /** Returns the program as the user wrote it, or null. */

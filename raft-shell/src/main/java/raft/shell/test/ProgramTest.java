@@ -21,16 +21,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** The part of {@code test} that runs a program of the user. */
 public final class ProgramTest {
     /** Kind of cluster in results. */
     public static final String KIND = "bin";
-
-    /** Workloads that Maelstrom's protocol supports. */
-    private static final Set<String> WORKLOADS = Set.of("register", "cas-register", "echo");
 
     /** Shortest timeout in real time, as in Maelstrom. */
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
@@ -72,12 +68,8 @@ public final class ProgramTest {
             return "--chapter must be between 1 and " + Chapter.values().length;
         }
         options.find(maelstrom.arguments);
-        String name = workload.replaceFirst(":.*", "");
-        return WORKLOADS.contains(name)
-                ? ""
-                : "Maelstrom's protocol does not have the workload '"
-                        + name
-                        + "'; use register, cas-register or echo";
+        options.workload(workload);
+        return "";
     }
 
     /** Returns whether to check a chapter of the course. */

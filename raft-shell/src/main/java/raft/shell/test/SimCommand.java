@@ -194,7 +194,7 @@ public final class SimCommand implements Runnable {
 
         private ProgramRuns runs() throws IOException, InterruptedException {
             if (runs == null) {
-                runs = programs.runs();
+                runs = programs.runs(bug);
             }
             return runs;
         }

@@ -41,8 +41,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * {@code ./raft sim run}: searches many seeds for failures, and shrinks the first failure of up to
- * three rules.
+ * {@code ./raft sim run}: searches many seeds for failures. For each of up to three broken rules,
+ * it shrinks the first seed that broke the rule.
  *
  * <p>The exit status is 1 if something failed. It is 2 if a check ended without a verdict, a shard
  * is missing, or a large search never reached some situation.
@@ -110,7 +110,7 @@ final class SimRunCommand implements Callable<Integer> {
             names = {"-w", "--workload"},
             paramLabel = "WORKLOAD[:K=V]",
             completionCandidates = Candidates.WorkloadNames.class,
-            description = "what clients do (default: each seed chooses)")
+            description = "what clients do (default: each seed chooses; with --bin: register)")
     @Nullable String workload;
 
     @Option(
@@ -172,13 +172,13 @@ final class SimRunCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "--time-limit must be between " + secondsMin + "s and 3600s");
         }
-        SimCommand.checkWorkload(spec, workload);
+        SimCommand.checkWorkload(spec, programs.isGiven() ? programs.workload(workload) : workload);
         Path root = store == null ? Home.histories() : store;
         if (!shards.isLocal()) {
             return shards.collect(root, List.of(), parts -> merge(root, parts));
         }
         if (programs.isGiven()) {
-            runs = programs.runs();
+            runs = programs.runs(bug);
         }
         NodeCode code = runs == null ? SimCommand.code(spec, bug) : runs.code();
         if (runs != null) {
@@ -325,7 +325,10 @@ final class SimRunCommand implements Callable<Integer> {
                         + parameters.java()
                         + ")");
         print("  explain it: " + failure.explain());
-        firstSeedOfRule.merge(failure.rule(), failure.seed(), Math::min);
+        // A run in which the simulator itself failed cannot be shrunk.
+        if (!failure.rule().equals(Campaign.SIMULATOR_FAILED)) {
+            firstSeedOfRule.merge(failure.rule(), failure.seed(), Math::min);
+        }
     }
 
     private synchronized void print(String line) {
@@ -404,7 +407,9 @@ final class SimRunCommand implements Callable<Integer> {
         if (!missing.isEmpty()) {
             print(ShardFolders.words(missing));
         }
-        print(totals.words() + (hasEnoughFailures() ? "; to search on, use --count" : ""));
+        print(
+                totals.words()
+                        + (hasEnoughFailures() ? "; stopped early, use --count for more" : ""));
         print("Saved in " + ShortPath.of(folder.path()));
         if (totals.failureCount() > 0) {
             print(

@@ -125,7 +125,7 @@ public final class LoadCommand extends Verb {
 
     private void findProgram() throws IOException, InterruptedException {
         if (programs.isGiven()) {
-            runs = programs.runs();
+            runs = programs.runs(bug);
         }
     }
 
