@@ -16,5 +16,5 @@ for line in sys.stdin:
     elif request["type"] == "cas" and values.get(key) == request["from"]:
         values[key] = request["to"]
     elif request["type"] == "cas":
-        answer.update(type="error", code=22, text="the register holds another value")
+        answer.update(type="error", code=22, text="the register does not hold the expected value")
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": answer}), flush=True)

@@ -3,6 +3,7 @@ package raft.client;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -63,13 +64,14 @@ public final class Credentials {
     }
 
     /**
-     * Reads the files and checks everything that can be checked without a connection.
+     * Reads the files. Checks that the key matches the certificate, and that the certificate is
+     * valid today.
      *
      * @param certificate own certificate chain, PEM
      * @param key own private key, PEM, PKCS #8
      * @param authorities certificates of the trusted authorities, PEM
-     * @throws IOException with one clause: a file is missing or unreadable, the key does not match
-     *     the certificate, or the certificate is not valid today
+     * @throws IOException if a file is missing or unreadable, the key does not match the
+     *     certificate, or the certificate is not valid today
      */
     public static Credentials load(Path certificate, Path key, Path authorities)
             throws IOException {
@@ -184,7 +186,10 @@ public final class Credentials {
             return "it shows no certificate that an authority of tls-ca has signed";
         }
         if (text.contains("Received fatal alert")) {
-            return "it refuses our certificate" + text.substring(text.lastIndexOf(':'));
+            String alert = text.substring(text.lastIndexOf(':'));
+            return alert.contains("protocol_version")
+                    ? "it refuses our versions of TLS"
+                    : "it refuses our certificate" + alert;
         }
         return "TLS failed: " + text;
     }
@@ -288,6 +293,8 @@ public final class Credentials {
             return Files.readAllBytes(file);
         } catch (NoSuchFileException e) {
             throw new IOException("there is no file " + file, e);
+        } catch (AccessDeniedException e) {
+            throw new IOException("this user may not read " + file, e);
         }
     }
 }

@@ -124,8 +124,8 @@ final class Progress {
     /**
      * Returns whether this follower needs a snapshot instead of log entries.
      *
-     * <p>Entries from before the follower joined do not help: replaying them could give a replaced
-     * node its old vote back, and it might vote twice.
+     * <p>The leader never sends entries from before the follower joined. They may list a replaced
+     * node as a voter. That node has forgotten its votes, so it might vote twice in one term.
      *
      * @param baseIndex last index that was compacted
      */

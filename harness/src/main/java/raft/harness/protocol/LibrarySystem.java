@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * A store that is only a library. docker/systems/library has a server that speaks
- * raft-node/PROTOCOL.md, and a folder for each library with the class {@code Member}.
+ * Tests a Java library that has no server of its own. The server in docker/systems/library wraps it
+ * and speaks raft-node/PROTOCOL.md. Each library has a subfolder there with its adapter class,
+ * {@code Member}.
  *
  * <p>The option {@code version} is the library's version.
  */

@@ -11,9 +11,9 @@ import java.util.function.IntSupplier;
 /**
  * The output of the running command, on its way to the terminal.
  *
- * <p>The output is held back until the command ends. If it is longer than the screen, it then opens
- * in a pager. While the command runs, a line shows the elapsed time. Output is held for at most one
- * second. After that, or after {@link #release}, it goes directly to the terminal.
+ * <p>Output is held back for up to one second. If the command ends in that time and its output is
+ * longer than the screen, a pager opens. After that second, or after {@link #release}, output goes
+ * directly to the terminal. Until the first output appears, a line shows the elapsed time.
  */
 final class CommandOutput extends Writer {
     private static final long PROGRESS_AFTER_MILLIS = 70;

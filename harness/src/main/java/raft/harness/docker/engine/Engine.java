@@ -132,11 +132,11 @@ public final class Engine implements AutoCloseable {
             return "no Docker engine answers at " + socket + ": run docker/engine up";
         }
         String reason = isTimeout(failure) ? "no answer in time" : rootMessage(failure);
-        return "no Docker engine answers at DOCKER_HOST="
+        return "no Docker engine answers at "
                 + host
                 + " ("
                 + reason
-                + "): start that engine, or unset DOCKER_HOST and run docker/engine up";
+                + "): start that engine, or check DOCKER_HOST and 'docker context show'";
     }
 
     private static boolean isTimeout(Throwable failure) {

@@ -18,8 +18,8 @@ public final class ProgramBench {
     private static final long STEPS_AT_ONCE = 500;
 
     /**
-     * A Python program that sends a message to the next node for each line that it reads. Each node
-     * begins with some messages.
+     * A Python program that sends a message to the next node for each line that it reads. At the
+     * start, each node sends IN_FLIGHT messages, or one in virtual time.
      */
     private static final String RELAY =
             """

@@ -132,7 +132,7 @@ public final class Story {
                         field ->
                                 moment.changes().stream()
                                         .filter(change -> change.field().equals(field)))
-                // A new term clears the vote. The term is the news then.
+                // A new term clears the vote. Report the new term, not the cleared vote.
                 .filter(change -> !change.after().equals("none"))
                 .findFirst()
                 .map(change -> words(moment, change))

@@ -32,8 +32,8 @@ final class EngineTest {
     void unreachableRemoteEngineSuggestsUnsettingDockerHost() {
         assertThatThrownBy(() -> Engine.connect("tcp://127.0.0.1:1"))
                 .isInstanceOf(EngineException.class)
-                .hasMessageContaining("DOCKER_HOST=tcp://127.0.0.1:1")
-                .hasMessageContaining("unset DOCKER_HOST");
+                .hasMessageContaining("answers at tcp://127.0.0.1:1")
+                .hasMessageContaining("check DOCKER_HOST");
     }
 
     @Test
