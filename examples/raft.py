@@ -187,7 +187,7 @@ class Raft:
         return {"type": op["type"] + "_ok"}
 
     def step(self):
-        """Ends a step: what the lab needs to know, for its clock and for people."""
+        """Ends a step: tells the lab this node's state and when to wake it."""
         report = {"type": "step", "wake": self.deadline, "role": self.role, "term": self.term,
                   "vote": self.vote, "leader": self.leader, "commit": self.commit}
         if self.changed:

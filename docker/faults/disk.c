@@ -14,7 +14,7 @@
  *   0 magic  1 flag: block syncs  2 delay of each sync in ms  3 flag: disk full  4 flag: disk broken
  *   5 syncs blocked now  6 syncs slowed  7 writes refused (full)  8 calls failed (broken)  9 overwrites of synced data
  *   10 flag: the next sync fails once  11 bytes lost by such syncs
- *   16… 256 slots of 4 words: inode, synced bytes, written bytes, begin and end (32 bits each) of unsynced bytes written over zeros
+ *   from 16 on, 256 slots of 4 words: inode, synced bytes, written bytes, begin and end (32 bits each) of unsynced bytes written over zeros
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>

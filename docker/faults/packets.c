@@ -9,7 +9,7 @@
  *   delay:MILLIS:JITTER    delays every packet by MILLIS, plus or minus up to JITTER
  *   reorder:PERCENT:MILLIS delays this share of packets by MILLIS, so that others overtake them
  *   duplicate:PERCENT      sends a copy of this share of packets
- *   corrupt:PERCENT        flips one bit after the ports in this share; the checksum stays as it was, so the receiver notices
+ *   corrupt:PERCENT        flips one bit in this share of packets; ports and checksum stay as they were, so the receiver notices
  *
  * STATISTICS is a file with one line per queue: how many packets were seen, held, duplicated and corrupted, and the shortest, longest
  * and total time for which packets were held, in microseconds. The file appears when all queues are bound, and is replaced soon after

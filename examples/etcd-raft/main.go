@@ -21,7 +21,7 @@ import (
 	"go.etcd.io/etcd/raft/raftpb"
 )
 
-// tick is the unit of Raft's timers in milliseconds: one heartbeat per tick, elections after 10 to 19.
+// tick is the unit of Raft's timers in milliseconds: one heartbeat per tick, elections after 10 to 19 ticks.
 const tick = 30
 
 // globalRand is the library's private source of random election timeouts. The library seeds it from the

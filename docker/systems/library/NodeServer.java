@@ -13,8 +13,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 
 /**
- * Serves a library's store to the lab's clients, with raft-node/PROTOCOL.md. Each library has its
- * own {@code Member}.
+ * Serves a library's store to the lab's clients, as raft-node/PROTOCOL.md specifies. Each library
+ * has its own {@code Member}.
  */
 public final class NodeServer {
     private static final String NODE = System.getenv("RAFT_NODE_ID");

@@ -10,7 +10,7 @@ public final class CallException extends IOException {
     public enum Fate {
         /** The server never received the whole request, so it will never run. */
         NOT_SENT,
-        /** At least part of the request was sent. The server may run it, now or later. */
+        /** The request may have been sent. The server may run it, now or later. */
         MAYBE_RECEIVED
     }
 

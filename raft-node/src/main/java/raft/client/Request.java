@@ -213,7 +213,8 @@ public sealed interface Request {
 
     /**
      * A write that runs at most once, however often it arrives (thesis §6.3). The session stores
-     * the first answer and returns it to duplicates, until the client confirms that it has it.
+     * the first answer and returns it to duplicates, until the client confirms that the answer has
+     * arrived.
      *
      * @param session the id that {@link Session.Register} returned
      * @param sequence 1, 2, 3, … within the session; a retry keeps its number

@@ -8,8 +8,8 @@ import java.util.List;
  * Knows which writes are on the disk, and holds back messages until what they promise is durable.
  *
  * <p>Votes, vote requests and acknowledgements are promises. They are sent only once the promise
- * would survive a crash (§5.1, thesis §3.8). The disk is one stream, so a durable ticket covers all
- * earlier writes too.
+ * would survive a crash (§5.1, thesis §3.8). Each batch of writes gets a ticket. Batches reach the
+ * disk in order, so a durable ticket covers all earlier ones too.
  */
 final class Durability {
     private final RaftLog log;

@@ -109,7 +109,7 @@ final class Following {
     }
 
     /**
-     * Returns the entries from the first one that this log does not hold. Messages may be
+     * Skips the leading entries that this log already holds, and returns the rest. Messages may be
      * duplicated or reordered, so entries that match must not be truncated (§5.3).
      */
     private List<Entry> withoutKnownPrefix(List<Entry> entries) {

@@ -6,8 +6,8 @@ import java.util.Comparator;
  * Where a log ends: term and index of its last entry, both 0 for an empty log. The greater one is
  * more up-to-date (§5.4.1): terms are compared first, then indexes.
  *
- * <p>The end of a node's log only ever grows in this order, because a follower replaces entries
- * only by those of a later term.
+ * <p>The end of a follower's log can go back in this order, because a leader may replace its
+ * entries by those of an earlier term (Figure 8).
  */
 public record LogEnd(long term, long index) implements Comparable<LogEnd> {
     public static final LogEnd EMPTY = new LogEnd(0, 0);

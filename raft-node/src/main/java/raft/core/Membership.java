@@ -9,8 +9,7 @@ import java.util.List;
  * The configurations in this node's log. The latest one applies, committed or not (thesis §4.1). If
  * it is truncated, the one before applies again.
  *
- * <p>Keeps the newest committed configuration and all later ones. If all leaders follow the rules,
- * at most one is later.
+ * <p>Keeps the newest configuration that this node knows to be committed, and all later ones.
  */
 final class Membership {
     private record Placed(long index, Configuration configuration) {}

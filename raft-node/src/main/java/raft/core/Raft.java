@@ -192,9 +192,9 @@ public final class Raft {
     }
 
     /**
-     * Returns whether the disk has not answered for an election timeout. Such a leader answers no
-     * client, but its heartbeats keep the others from electing a leader that could. A single voter
-     * has no other node to hand over to, so it continues.
+     * Returns whether the disk has not answered for an election timeout. A leader with such a disk
+     * answers no client, but its heartbeats keep the others from electing a new leader. A single
+     * voter has no other node to hand over to, so it continues.
      */
     private boolean diskIsStalled() {
         return state.membership.voters().size() > 1
@@ -469,8 +469,9 @@ public final class Raft {
     }
 
     /**
-     * Returns how far the log must reach again before this node may vote and counts towards
-     * commits, because it lost entries that it had acknowledged. Null if nothing is missing.
+     * Returns how far the log must reach again if this node lost entries that it had acknowledged,
+     * or null if nothing is missing. Until then, the node does not vote and does not count towards
+     * commits.
      */
     public @Nullable LogEnd repairTarget() {
         return state.repair.target();

@@ -153,8 +153,8 @@ final class Reconfiguration {
 
     /**
      * Tells a node that it was removed. A leader sends nothing to removed nodes, so most of them
-     * miss the news and keep asking for votes. The leader answers with the entries up to the
-     * removal. Then the node stops asking and can report why.
+     * never learn of their removal and keep asking for votes. The leader answers with the entries
+     * up to the removal. Then the node stops asking and can report why.
      */
     void tellRemoved(NodeId from, Message.PreVoteRequest request) {
         long known = request.lastLogIndex();

@@ -128,9 +128,9 @@ final class State {
     }
 
     /**
-     * When this node last heard from the leader of its term. The time stays when the term rises,
-     * because the old leader may not know of that yet. A restarted node has forgotten the time and
-     * assumes that it heard from a leader just before.
+     * When this node last heard from a leader. A new term does not reset the time, because the old
+     * leader may not know of the new term yet. A restarted node has forgotten the time and assumes
+     * that it heard from a leader just before.
      */
     long leaderHeardNanos() {
         return leaderHeardNanos;
@@ -247,7 +247,7 @@ final class State {
     }
 
     /**
-     * Returns the leader's state of {@code peer}, or null if there is none. A node that stepped
+     * Returns the replication state of {@code peer}, or null if there is none. A node that stepped
      * down still receives answers to what it sent as leader, and a leader still receives answers
      * from members that it removed.
      */

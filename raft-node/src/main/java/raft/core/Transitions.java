@@ -7,8 +7,9 @@ import raft.base.Refusal;
 import raft.core.Effect.RoleName;
 
 /**
- * The four role transitions of Figure 4. Only this class changes the role. Each transition reports
- * its reason, does what the new role requires and answers the requests that the old role left open.
+ * The role transitions of Figure 4, plus those of pre-vote (thesis §9.6). Only this class changes
+ * the role. Each transition reports its reason, does what the new role requires and answers the
+ * requests that the old role left open.
  *
  * <p>Other classes decide when a transition is due.
  */

@@ -6,11 +6,12 @@ import raft.client.Result;
 
 /** The outcome of a read or of one command of the log. It is the same on every node. */
 public sealed interface Applied {
-    /** The store ran it. In a session, this may be the stored answer of an earlier run. */
+    /** The store ran the request. In a session, this may be the stored answer of an earlier run. */
     record Answered(Result result) implements Applied {}
 
     /**
-     * The store rejected it and changed nothing. In a session, duplicates get the same rejection.
+     * The store rejected the request and changed nothing. In a session, duplicates get the same
+     * rejection.
      */
     record Rejected(Refusal reason, String message) implements Applied {}
 

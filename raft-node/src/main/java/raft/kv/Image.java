@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * u64 sequence, u8 refused, reason and message or the result as on the wire.
  *
  * <p>Equal states give equal bytes. The bytes have no checksum, so the storage must protect them.
- * Reading them only checks the state's own hash.
+ * {@link KeyValueStore#restore} only compares the content with the state hash.
  */
 public final class Image {
     private static final int FORMAT = 1;
@@ -78,7 +78,7 @@ public final class Image {
      * Writes the encoded state in pieces, the same ones on every call. {@link
      * KeyValueStore#restore} reads them.
      *
-     * @param sink must have processed a piece when it returns
+     * @param sink must not keep a piece, because the buffer is reused
      */
     public void writeTo(Consumer<ByteBuffer> sink) {
         Writer out = new Writer(sink);

@@ -48,7 +48,10 @@ final class Sessions {
         this.countMax = countMax;
     }
 
-    /** Changes the limit. Sessions above it are evicted at the next change. */
+    /**
+     * Changes the limit. Excess sessions are evicted at the next registration or write in a
+     * session.
+     */
     void limit(int newCountMax) {
         countMax = newCountMax;
     }

@@ -16,7 +16,6 @@ import javax.net.ssl.SSLSocket;
  * only has to be signed by a known authority.
  */
 final class Certificates {
-    /** {@link Credentials#ANY_NODE}. */
     static final NodeId ANY_NODE = new NodeId(Credentials.ANY_NODE);
 
     private final Credentials credentials;
@@ -26,10 +25,10 @@ final class Certificates {
     }
 
     /**
-     * Reads the files and checks everything that can be checked at start.
+     * Reads and checks the files, and checks that the certificate names {@code self}.
      *
-     * @throws IOException with one clause that says what is wrong: see {@link Credentials#load}, or
-     *     the certificate does not contain {@code self}
+     * @throws IOException if {@link Credentials#load} fails, or the certificate does not name
+     *     {@code self}
      */
     static Certificates load(NodeConfig.Tls settings, NodeId self) throws IOException {
         Credentials credentials =
@@ -54,7 +53,8 @@ final class Certificates {
     }
 
     /**
-     * Reads the files without checking the certificate. The other side finds out when it connects.
+     * Reads the files without checking the certificate. If it is invalid, the other side rejects it
+     * in the handshake.
      */
     static Certificates unchecked(NodeConfig.Tls settings) throws IOException {
         return new Certificates(

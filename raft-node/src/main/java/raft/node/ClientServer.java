@@ -168,7 +168,7 @@ final class ClientServer implements Closeable {
         private boolean closed;
         private int outstandingCount;
 
-        /** When bytes were last received, and when bytes were last received or sent. */
+        /** When bytes were last received; {@link #movedNanos} also counts sent bytes. */
         private long heardNanos;
 
         private long movedNanos;

@@ -12,9 +12,9 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Makes Raft's log writes durable. All waiting writes share one fsync. Writes that arrive during
- * the fsync form the next group (group commit). {@link StorageThread} runs this in production, and
- * the simulator in virtual time.
+ * Makes Raft's log writes durable. Waiting writes share one fsync, up to about 4 MiB. Writes that
+ * arrive during the fsync form the next group (group commit). {@link StorageThread} runs this in
+ * production, and the simulator in virtual time.
  */
 public final class LogWriter {
     private static final int GROUP_BYTES_MAX = 4 << 20;
@@ -43,7 +43,7 @@ public final class LogWriter {
         this.outputs = outputs;
     }
 
-    /** Adds writes to a later group. */
+    /** Queues writes; {@link #begin} puts them into a group. */
     public void add(List<Effect.Persist> writes) {
         waiting.addAll(writes);
     }

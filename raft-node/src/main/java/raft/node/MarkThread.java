@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Makes the log's {@code Mark} durable soon after each write, so that the storage thread does not
- * have to wait for a second fsync. Never interrupt it: Java would then close the file.
+ * have to wait for a second fsync. Never interrupt this thread: Java would then close the file.
  */
 final class MarkThread implements Runnable {
     /** How far the mark may lag behind the log after a power loss. */

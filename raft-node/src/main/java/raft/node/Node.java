@@ -117,8 +117,8 @@ public final class Node implements Closeable {
      * Starts a node. If this fails, everything is closed again.
      *
      * @param fatal ends the process after an error that the node must not survive
-     * @throws IOException with a short, human-readable reason: an address is in use, the data
-     *     directory is in use or belongs to another node, or the log is damaged
+     * @throws IOException if, for example, an address is in use, the data directory is in use or
+     *     belongs to another node, or the log is damaged
      */
     public static Node start(NodeConfig config, Log log, Fatal fatal) throws IOException {
         List<Closeable> opened = new ArrayList<>();
@@ -458,7 +458,7 @@ public final class Node implements Closeable {
                 });
     }
 
-    /** Uses the newest committed members. */
+    /** Passes the newest committed members to the links, and updates {@link #standing}. */
     private void committed(Configuration members) {
         links.committed(members);
         Configuration.Member self = members.member(config.nodeId());

@@ -50,7 +50,7 @@ public record NodeConfig(
     static final int ELECTION_TIMEOUT_MILLIS_DEFAULT = 500;
     static final int HEARTBEAT_MILLIS_DEFAULT = 100;
 
-    /** Used instead of a file: the trace goes to standard output, between the lines of the log. */
+    /** Used instead of a file: the trace goes to standard output, mixed with the log messages. */
     static final Path STDOUT = Path.of("-");
 
     private static final int MILLIS_MAX = 3_600_000;

@@ -133,7 +133,7 @@ public final class NodeCore {
         /**
          * The state machine has applied an entry.
          *
-         * @param call the request that waits for this; null if it came through another node
+         * @param call the request that waits for this entry on this node, or null
          */
         default void applied(Entry entry, @Nullable ClientCall call) {}
 

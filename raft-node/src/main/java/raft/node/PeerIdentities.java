@@ -14,11 +14,12 @@ import java.util.TreeMap;
 /**
  * Remembers permanently which data directory each other node has. If a node returns with a
  * different one, it has lost its vote and the entries that it acknowledged, but others rely on
- * them. So its promises are rejected until it has been removed from the cluster and added again.
+ * them. So its promises (votes and acknowledgements) are rejected until it has been removed from
+ * the cluster and added again.
  *
- * <p>The log shows whether that has happened: a configuration contains the index of the entry that
- * added each member. If this index is greater than the remembered one, the member was removed in
- * between, and its old promises no longer count. So even a node that was down, or received a
+ * <p>The log shows whether a node was added again: a configuration contains the index of the entry
+ * that added each member. If this index is greater than the remembered one, the member was removed
+ * in between, and its old promises no longer count. So even a node that was down, or received a
  * snapshot, can tell.
  *
  * <p>Thread-safe. The event loop only reports the members and never waits for the file.
@@ -35,7 +36,7 @@ public final class PeerIdentities {
     /**
      * A node's data directory.
      *
-     * @param addedIndex index of the log entry that had added the member when the directory was
+     * @param addedIndex the member's {@code addedIndex} at the time when the directory was
      *     remembered
      */
     private record Known(long dataId, long addedIndex) {}
@@ -43,7 +44,7 @@ public final class PeerIdentities {
     /** Keeps a text permanently. */
     @FunctionalInterface
     public interface Keeper {
-        /** Returns when a crash can no longer lose the text. */
+        /** Blocks until the text is durable. */
         void keep(String text) throws IOException;
     }
 

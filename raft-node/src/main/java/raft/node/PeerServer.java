@@ -258,8 +258,9 @@ final class PeerServer {
         long batchBytes = 0;
         do {
             // Messages of a leader are always accepted: the majority that elected it knows its data
-            // directory. So this node follows it even before it learns that the leader was removed
-            // and added again. The remembered directories matter only for other messages, such as
+            // directory. So this node follows the leader even before learning that the leader was
+            // removed and added again. The remembered directories matter only for other messages,
+            // such as
             // votes and acknowledgements.
             boolean promises = false;
             Frame frame;
@@ -275,7 +276,7 @@ final class PeerServer {
                 }
             }
             if (!batch.isEmpty()) {
-                // Ask for every batch, even without promises: this also remembers the peer's
+                // Check every batch, even one without promises: this also remembers the peer's
                 // directory, and the answer changes with the members.
                 String objection = peers.objection(theirs);
                 if (objection != null && promises) {

@@ -72,9 +72,9 @@ public final class Peers<L extends Peers.Link> {
      * Starts without links; {@link #configured} and {@link #committed} create them.
      *
      * @param self this node's hello, without its address
-     * @param settings the addresses in this node's settings. If the log never changed the address
-     *     of an initial member, they take precedence over the log. So a node can be moved by
-     *     restarting all nodes with its new address
+     * @param settings the addresses in this node's settings. They override the log for each initial
+     *     member whose address the log never changed. So a node can be moved by restarting all
+     *     nodes with its new address
      * @param initial the cluster's first members
      */
     public Peers(
@@ -189,13 +189,13 @@ public final class Peers<L extends Peers.Link> {
     }
 
     /**
-     * Returns why the node's promises must be rejected, or null if they count. Remembers the data
-     * directory of a new node.
+     * Returns why the other node's votes and acknowledgements must be rejected, or null if they
+     * count. Remembers the data directory of a new node.
      *
-     * <p>If this node is not a voter, it accepts every data directory: it counts no promises, and
-     * might never learn that another node was replaced. Otherwise a leader whose directory was
-     * replaced in the meantime could never add this node. A leader that removes itself counts as a
-     * voter until its removal is committed.
+     * <p>If this node is not a voter, it accepts every data directory: it counts no votes or
+     * acknowledgements, and might never learn that another node was replaced. Otherwise a leader
+     * whose directory was replaced in the meantime could never add this node. A leader that removes
+     * itself counts as a voter until its removal is committed.
      */
     public @Nullable String objection(Hello theirs) throws IOException {
         boolean votes;

@@ -37,8 +37,8 @@ public final class DataDirectory implements Closeable {
     /**
      * Opens and locks the directory, and creates it if it is missing.
      *
-     * @throws IOException with one clause that says what is wrong: another process has locked it,
-     *     it belongs to another node or cluster, it has lost its log, or it cannot be written
+     * @throws IOException if another process has locked the directory, it belongs to another node
+     *     or cluster, it has lost its log, or it cannot be written
      */
     public static DataDirectory open(Path folder, String clusterId, String nodeId)
             throws IOException {
@@ -61,8 +61,7 @@ public final class DataDirectory implements Closeable {
     /**
      * Locks the directory of a stopped node, without checking which node it belongs to.
      *
-     * @throws IOException with one clause that says what is wrong: it is not a data directory, or
-     *     another process has locked it
+     * @throws IOException if the folder is not a data directory, or another process has locked it
      */
     public static DataDirectory openStopped(Path folder) throws IOException {
         if (!Files.isRegularFile(folder.resolve(IDENTITY))) {

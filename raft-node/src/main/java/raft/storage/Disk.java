@@ -52,7 +52,7 @@ public interface Disk {
         void write(long positionBytes, ByteBuffer bytes) throws IOException;
 
         /**
-         * Returns when all written bytes are on stable storage.
+         * Blocks until all written bytes are on stable storage.
          *
          * @param withMetadata whether to sync the file's size too; needed once, after preallocation
          */

@@ -19,14 +19,15 @@ import java.util.zip.CRC32C;
  *
  * <p>From the log alone, a write that a crash cut short looks like an acknowledged one that was
  * damaged later. The mark tells them apart: entries up to the mark were durable and may have been
- * acknowledged, so if one is missing, it was lost. Later entries were never acknowledged.
+ * acknowledged, so if one is missing, it was lost. Later entries are treated as never acknowledged.
  *
  * <p>The mark is written after each sync of the log, so it never claims too much. A new term or
  * vote is synced at once. A new last entry stays in the page cache until {@link #sync}, which a
  * thread calls up to ten times a second, because a second sync for each write would halve the
  * throughput. So the mark may be slightly behind after a power loss, but not after a process crash.
  *
- * <p>Two slots are written in turn, each within one sector, so a torn write leaves the other one.
+ * <p>Two slots are written in turn, each within one sector, so a torn write leaves the other slot
+ * intact.
  *
  * <pre>
  *  0 magic "RAFTMARK"      24 long term of the last entry    40 long term

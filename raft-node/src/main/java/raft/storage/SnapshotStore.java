@@ -112,7 +112,7 @@ public final class SnapshotStore {
         /**
          * Writes the state in pieces, the same ones on every call.
          *
-         * @param sink has processed a piece when it returns
+         * @param sink does not keep a piece, so the buffer may be reused
          */
         void writeTo(Consumer<ByteBuffer> sink);
     }

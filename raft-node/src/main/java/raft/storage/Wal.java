@@ -50,7 +50,7 @@ public final class Wal implements Closeable {
     private static final String NEW_SEGMENT = "new-segment.tmp";
     private static final String SPARE_SEGMENT = "spare-segment.tmp";
 
-    /** Damaged files get this prefix and stay until the node is repaired. */
+    /** Damaged files get this prefix and stay until the first start after the repair. */
     private static final String ASIDE = "damaged-";
 
     private static final int BUFFER_BYTES_INITIAL = 4 << 10;
@@ -98,7 +98,10 @@ public final class Wal implements Closeable {
     /** Greatest index of any entry in the batch. */
     private long batchLastIndex;
 
-    /** The most up-to-date end that the log has ever had, including the batch. */
+    /**
+     * The most up-to-date end of all records appended since the log was opened, including the
+     * batch.
+     */
     private LogEnd end = LogEnd.EMPTY;
 
     /**
@@ -523,7 +526,8 @@ public final class Wal implements Closeable {
         disk.rename(temporary, WalFormat.segmentName(newHeader.firstSequence()));
         disk.syncDirectory();
         if (prepared != null) {
-            // Only now, because the next spare uses the same temporary name.
+            // Clear this only after the rename, because the next spare uses the same temporary
+            // name.
             spare.set(null);
         }
         return file;

@@ -19,10 +19,10 @@ import java.util.List;
  * Reads the segments of a log in order and decides what survived. Does no I/O.
  *
  * <p>The log ends before the first unreadable record. A crash explains such a record if it is in
- * the last segment and no valid record follows. Then it was never acknowledged, and nothing is
- * lost. Otherwise, durable bytes are damaged ({@link #damage}). The records after the damage cannot
- * be replayed. They are only searched for votes and acknowledgements ({@link #promised}), which the
- * node needs for its repair.
+ * the last segment and no valid record follows. Only the {@link Mark} can then show that the record
+ * was durable. If a crash does not explain the record, durable bytes are damaged ({@link #damage}).
+ * The records after the damage cannot be replayed. They are only searched for votes and
+ * acknowledgements ({@link #promised}), which the node needs for its repair.
  *
  * <p>There is one exception: after a crash, a valid record may follow if it belongs to the same
  * batch. The records of a batch are written together, and their sectors reach the disk in any

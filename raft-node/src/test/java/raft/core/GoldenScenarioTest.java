@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  * -Dgolden.rewrite=true} rewrites the answers. Read the difference before you commit it. Lines with
  * {@code expect} say what must be true; rewriting does not change them.
  *
- * <p>A block is one or more commands, {@code ----}, and their answer up to an empty line. {@link
- * GoldenWorld} knows the commands.
+ * <p>A block has one or more commands, then a line {@code ----}, then their answer. An empty line
+ * ends the block. {@link GoldenWorld} knows the commands.
  */
 final class GoldenScenarioTest {
     private static final Path FOLDER = Path.of("src/test/resources/raft/core/golden");

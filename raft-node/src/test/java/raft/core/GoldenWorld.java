@@ -17,9 +17,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Nodes that a transcript controls step by step. Messages wait until the transcript delivers them,
- * writes to a slow disk until it syncs them, and time passes only on command. Each command returns
- * what happened, one line per event.
+ * Nodes that a transcript controls step by step. Only a command delivers a message, syncs a slow
+ * disk or lets time pass. Each command returns what happened, one line per event.
  */
 final class GoldenWorld {
     private static final int DELIVERIES_MAX = 5_000;

@@ -159,7 +159,7 @@ final class MembershipTest {
         @Test
         void removalThatLeavesNoResponsiveMajorityIsRefused() {
             Raft raft = settledLeader();
-            // Only n2 has answered lately. Without it, n1 would need n3, which is silent.
+            // Only n2 has answered lately. Without n2, n1 would need n3, which is silent.
             for (int i = 0; i < 30; i++) {
                 nowNanos += config.heartbeatNanos();
                 step(raft, new Event.Timer());

@@ -177,7 +177,7 @@ final class MessageFuzzTest {
                 Entry.Kind kind = Entry.Kind.ofCode(random.nextInt(4));
                 boolean readable = kind.isConfiguration() && random.nextInt(5) != 0;
                 Bytes payload = readable ? members().encode() : Bytes.wrap(new byte[30]);
-                // The codec refuses smaller numbers.
+                // An entry cannot have an index or term below 1.
                 entries.add(new Entry(Math.max(1, index), Math.max(1, term), kind, payload));
             }
             return entries;

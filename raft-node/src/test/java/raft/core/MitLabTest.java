@@ -460,8 +460,8 @@ final class MitLabTest {
         }
 
         /**
-         * Leaders accept a command and crash before many nodes have it. At least three nodes stay
-         * up.
+         * Leaders accept a command and crash before many nodes have it. If fewer than three nodes
+         * are up, a crashed one restarts.
          */
         private void figure8(TestCluster cluster) {
             one(cluster, "first", 1);

@@ -478,7 +478,10 @@ final class RaftStepTest {
                             new Effect.Refuse(2, Refusal.NOT_LEADER, null));
         }
 
-        /** Otherwise its heartbeats would keep the others from electing a leader that can write. */
+        /**
+         * Otherwise the leader's heartbeats would keep the others from electing a node that can
+         * write.
+         */
         @Test
         void leaderWhoseDiskIsSilentForAnElectionTimeoutHandsOver() {
             Raft raft = leader(Recovered.EMPTY);

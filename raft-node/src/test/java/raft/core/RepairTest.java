@@ -123,7 +123,9 @@ final class RepairTest {
                 .containsExactly(6L);
     }
 
-    /** Otherwise, a leader whose log begins after that entry repeats its message for ever. */
+    /**
+     * Otherwise, a leader whose log begins after the conflicting entry repeats its message forever.
+     */
     @Test
     void aDamagedNodeAsksForRepairFromBeforeAConflictingEntry() {
         List<NodeId> nodes = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));

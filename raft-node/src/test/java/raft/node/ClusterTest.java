@@ -139,7 +139,7 @@ final class ClusterTest {
         assertThat(cluster.status("n1").keyCount()).isEqualTo(50);
         assertThat(cluster.log()).contains("this node votes again");
 
-        // Without the mark, the node cannot know what it had promised.
+        // Without the file "mark", the node cannot know what it had promised.
         cluster.kill("n1");
         Files.delete(data.resolve("wal-00000000000000000001.log"));
         Files.delete(data.resolve("mark"));

@@ -32,7 +32,7 @@ final class LimitsTest {
     @TempDir private Path folder;
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
 
-    @SuppressWarnings("NullAway.Init") // by each test
+    @SuppressWarnings("NullAway.Init") // set by each test
     private Node node;
 
     private void startNode(String... limits) throws Exception {
@@ -83,8 +83,8 @@ final class LimitsTest {
         try (RawClient busy = greeted()) {
             ByteBuffer first = ClientCodec.encodeCall(1, new Request.Get(Bytes.ofText("k")));
             ByteBuffer second = ClientCodec.encodeCall(2, new Request.Get(Bytes.ofText("k")));
-            // Send both in one piece, so that the answer to the first proves that a part of the
-            // second has arrived.
+            // Send the first request and the start of the second in one write. The first answer
+            // then proves that this start has arrived.
             busy.write(ByteBuffer.allocate(100).put(first).put(second.slice(0, 5)));
             assertThat(busy.answer().id()).isEqualTo(1);
             try (RawClient newcomer = connect()) {

@@ -115,8 +115,8 @@ final class MainTest {
     }
 
     /**
-     * Returns the number of sockets on which a process listens, or -1 if unknown. Peers and clients
-     * have one each.
+     * Returns the number of sockets on which a process listens, or -1 if unknown. A node has one
+     * for peers and one for clients.
      */
     private static long listenerCount(long pid) throws IOException {
         Path proc = Path.of("/proc", "" + pid);

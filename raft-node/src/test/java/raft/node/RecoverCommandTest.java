@@ -212,7 +212,7 @@ final class RecoverCommandTest {
         refused(254, "--new-cluster-id must differ", "--new-cluster-id", "lab");
         assertThat(recover("n3", "--yes", "--new-cluster-id", "lab2")).isZero();
 
-        // The new cluster grows and loses its majority too. Now its id is the old one.
+        // The new cluster grows and loses its majority too. Now lab2 is the old id.
         var members =
                 new Configuration(
                         List.of(
@@ -290,7 +290,7 @@ final class RecoverCommandTest {
 
     private Typed inTerminal(String id, String line) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        // This program of util-linux runs the command in its own terminal.
+        // The program "script" from util-linux runs the command in its own terminal.
         ProcessBuilder builder =
                 new ProcessBuilder(
                         "script",

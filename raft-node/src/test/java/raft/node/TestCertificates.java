@@ -49,7 +49,7 @@ final class TestCertificates {
     }
 
     /**
-     * Creates NAME.crt and NAME.key.
+     * Creates FILE.crt and FILE.key.
      *
      * @param file base name of the files
      * @param dnsName the DNS name in the certificate

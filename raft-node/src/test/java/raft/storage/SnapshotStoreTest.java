@@ -103,7 +103,7 @@ final class SnapshotStoreTest {
             assertThat(open(partly.copy()).recovered()).isEqualTo(meaning(writes, snapshot));
         }
 
-        // The log also continues after its last entry.
+        // The compacted log still accepts new entries.
         Wal.Opened again = open(disk);
         LogWrite more = append(entry(13, 1, 9));
         writes.add(more);
@@ -138,7 +138,7 @@ final class SnapshotStoreTest {
         List<LogWrite> writes = new ArrayList<>(fill(opened.wal()));
         Snapshot snapshot = save(opened, 40, 1);
         writes.add(new LogWrite.StartAfter(40, 1, false));
-        // Open it twice: the first start writes what the second one must find.
+        // Open the log twice: the first start writes what the second one must find.
         assertThat(open(disk).recovered()).isEqualTo(meaning(writes, snapshot));
         assertThat(open(disk).recovered()).isEqualTo(meaning(writes, snapshot));
     }

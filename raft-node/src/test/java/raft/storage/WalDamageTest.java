@@ -166,7 +166,7 @@ final class WalDamageTest {
 
     @Test
     void anySectorsOfTheLastWriteMayBeMissing() throws Exception {
-        // The batch spans eight sectors. After a power loss, any of them may be missing.
+        // The batch spans at least eight sectors. After a power loss, any of them may be missing.
         List<LogWrite> before = List.of(hardState(1, "n1"), append(entry(1, 1, 200)));
         List<LogWrite> batch = new ArrayList<>();
         for (int index = 2; index < 14; index++) {

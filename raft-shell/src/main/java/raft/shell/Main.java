@@ -81,7 +81,10 @@ public final class Main implements Runnable {
                 spec.commandLine(), "a command is missing; 'raft test' runs a first test");
     }
 
-    /** Returns whether "in" or "out" is a terminal. The launcher checks this faster than Java. */
+    /**
+     * Returns whether the stream ("in" or "out") is a terminal. The answer comes from the launcher,
+     * because asking in Java is slower.
+     */
     static boolean isTerminal(String stream) {
         return Boolean.getBoolean("raft.terminal." + stream);
     }

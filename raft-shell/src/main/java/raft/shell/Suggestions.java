@@ -113,7 +113,7 @@ final class Suggestions {
                             });
         }
         if (word.equals("clear")) {
-            // It looks like 'clean', but that deletes containers.
+            // Do not suggest 'clean', which deletes containers.
             return List.of();
         }
         // One typing error in a short word, two in a longer one; the start of a name counts too.

@@ -8,7 +8,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 
 import org.junit.jupiter.api.Test;
 
-/** Commands use only the harness, not the Docker client or the Raft algorithm. */
+/**
+ * Commands use the harness and the client protocol, but not the Docker client or the node's
+ * internals.
+ */
 final class ArchitectureTest {
     private static final JavaClasses SHELL =
             new ClassFileImporter()

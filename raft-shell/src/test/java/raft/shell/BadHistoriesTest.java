@@ -289,7 +289,7 @@ final class BadHistoriesTest {
         List<String> open = new ArrayList<>();
         try (Stream<Path> links = Files.list(Path.of("/proc/self/fd"))) {
             for (Path link : links.toList()) {
-                // The link of the listing itself is gone by now.
+                // Another thread may have closed the file since the listing.
                 if (Files.isSymbolicLink(link)) {
                     open.add(Files.readSymbolicLink(link).toString());
                 }

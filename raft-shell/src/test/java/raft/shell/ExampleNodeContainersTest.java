@@ -58,7 +58,8 @@ final class ExampleNodeContainersTest {
                     run(1, IMAGE, "2s", "--plan", CommandRun.killUntilTheEnd(folder, "n1"));
             assertThat(killed.get("explanation").asString()).contains("returned nil");
 
-            // No client can see the second vote. Only the node's own report shows it.
+            // This variant reports a second vote, for n9. No client can see that vote; only the
+            // node's trace shows it.
             Files.writeString(
                     folder.resolve("Dockerfile"),
                     """

@@ -169,7 +169,9 @@ final class ShellContainersTest {
         assertThat(first.awaitEnd()).as(first.err()).isZero();
     }
 
-    /** Any other test that starts a cluster would remove the leftovers too early. */
+    /**
+     * Runs apart from other tests, because starting a cluster would remove the leftovers too early.
+     */
     @Tag("apart")
     @Test
     void nextShellReportsAndRemovesTheLeftoversOfAKilledOne() throws Exception {

@@ -204,7 +204,7 @@ final class ShellTest {
                 .containsPattern("#[0-9]+ +n[0-9] won the election of term [0-9]+");
         assertThat(script("branch broken", "back", "status", "pending")).isZero();
         assertThat(afterLast("raft> back")).doesNotContain("broken");
-        // Find the message that breaks the rule, by its label in the list.
+        // Find the label of the pending message that breaks the rule.
         String label =
                 afterLast("raft> pending")
                         .lines()

@@ -96,7 +96,8 @@ final class SwarmContainersTest {
 
     @Test
     void verdictsAreThoseOfOneMachineAlthoughAnEngineDies() throws Exception {
-        // Swarm picks the engine with the fewest shards. So each engine gets one of each command.
+        // Swarm picks the engine with the fewest shards. So each engine gets one shard of each
+        // command.
         CommandRun night = start("night", NIGHT, "--on", "swarm");
         night.await("shard on each engine", () -> holdShards().equals(List.of(1, 1)));
         CommandRun seeds = start("seeds", SEEDS, "--on", "swarm");

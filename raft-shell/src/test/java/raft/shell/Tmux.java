@@ -78,7 +78,7 @@ final class Tmux implements AutoCloseable {
                 line.toString());
     }
 
-    /** Types text literally, without names of keys. */
+    /** Types text literally: a word like "Enter" is not treated as a key. */
     void type(String text) throws IOException, InterruptedException {
         tmux("send-keys", "-t", "raft", "-l", text);
     }

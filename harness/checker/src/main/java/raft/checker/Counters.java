@@ -216,7 +216,8 @@ final class Counters {
                 stage[i] = (int) (2 * ranks[i]);
             }
         }
-        // Check the order once more. If it is wrong, let the search decide and report no violation.
+        // Check the order once more. A wrong order proves no violation, so a search must decide
+        // then.
         return Stages.inOrder(part, stage) instanceof Fits fits ? fits : null;
     }
 

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * in a short time and that is still impossible.
  *
  * <p>Every reduction is sound: if the smaller history is impossible, so is the larger one. An
- * operation keeps its answer, because readers compare the explanation with the history.
+ * operation keeps its answer, because users compare the explanation with the history.
  *
  * <ul>
  *   <li>The events after the first completion that cannot be explained are cut off. Operations that
@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
  *       again in time. The second write must begin after the first has ended, and must end before
  *       any operation begins that needs the value. Other completed writes are never dropped.
  *   <li>List or grow-only set of different elements: an addition may be dropped if no remaining
- *       read shows its element. In a valid order, no read comes after it.
+ *       read shows its element. In a valid order, no remaining read comes after that addition.
  *   <li>Queue: all operations on one element may be dropped together. Lock: all acquires of a
  *       process may be dropped with the release that follows. The order of the others stays valid.
  * </ul>

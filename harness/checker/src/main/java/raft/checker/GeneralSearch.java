@@ -48,8 +48,8 @@ import java.util.Set;
  * at just that moment. If no pending operation explains the refusal, the search tries the latest
  * crashed operations. It also takes the refusal on trust, as if some crashed operation explained
  * it. Trust only allows more, so a dead end still proves a violation. Each configuration remembers
- * whether it needed trust. If one reaches the end without it, the history is valid; see {@link
- * #trusted}.
+ * whether it needed trust. If a configuration reaches the end without trust, the history is valid;
+ * see {@link #trusted}.
  *
  * <p>With a width, the frontier is a beam: configurations beyond the width are dropped, and {@link
  * #dropped} reports that. A history that is valid under a beam is valid, but a dead end then proves

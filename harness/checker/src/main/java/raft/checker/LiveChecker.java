@@ -37,8 +37,8 @@ import java.util.Map;
 public final class LiveChecker {
     /**
      * Beam width for registers. With 20 processes and crashing operations, a width of 64 fails
-     * sooner or later. In such a history, this width costs 15 µs of CPU time per operation. With
-     * few open operations, it costs nothing extra.
+     * sooner or later. In such a history, a width of 512 costs 15 µs of CPU time per operation.
+     * With few open operations, the wider beam costs nothing extra.
      */
     private static final int REGISTER_WIDTH = 512;
 

@@ -20,8 +20,8 @@ import java.util.Map;
  * lock: from the end of an acquire to the beginning of the next release, or forever. If it acquires
  * the lock again in this time, it must get the same token. A linearization exists if and only if no
  * two of these intervals overlap. Each acquire can then take effect as soon as the release before
- * it has begun, and each release when it begins. No other order is possible, so fencing tokens must
- * grow along it.
+ * it has begun, and each release when it begins. This is the only possible order, so fencing tokens
+ * must grow in this order.
  *
  * <p>A crashed release may free the lock as soon as it begins. A crashed acquire would hold the
  * lock forever, so it is left out.

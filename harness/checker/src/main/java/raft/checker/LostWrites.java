@@ -17,7 +17,7 @@ import java.util.Set;
  * yet. So a write counts as lost only if
  *
  * <ul>
- *   <li>no client ever saw its value, or a value that may have replaced it;
+ *   <li>clients saw neither its value nor a value that may have replaced it;
  *   <li>the node that returned the older value was up to date: it had already returned a later
  *       write of another key. That write went through another node and began after the lost write
  *       was acknowledged;

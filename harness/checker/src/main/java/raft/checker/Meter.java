@@ -164,8 +164,8 @@ final class Meter {
     }
 
     /**
-     * Returns a gauge for one of several searches. If it needs more than half of the memory, or if
-     * the memory is used up, only this search ends. The others continue.
+     * Returns a gauge for one of several searches. If that search needs more than half of the
+     * memory, or if the memory is used up, only this search ends. The others continue.
      */
     Gauge racer() {
         return new Gauge(true);

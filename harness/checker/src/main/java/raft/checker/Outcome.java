@@ -18,7 +18,8 @@ sealed interface Outcome {
     /**
      * The part is not linearizable.
      *
-     * @param atEvent index in the part's events of the first completion that cannot be explained
+     * @param atEvent index in the part's events of the completion at which the violation was found;
+     *     0 if unknown
      * @param reason why the culprits contradict each other; null if only a search found the
      *     violation
      * @param culprits operations that contradict each other; empty if only a search found the

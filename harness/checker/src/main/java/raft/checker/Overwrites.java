@@ -13,8 +13,8 @@ import java.util.Objects;
  *
  * <p>The caller reports the beginnings and ends of all operations in order. An operation cannot
  * have seen a value if another value was certainly written in between. That is so if all writes of
- * the value had ended before some change began, and this change had ended before the operation
- * began.
+ * the value had ended before another write or successful cas began, and that one had ended before
+ * the operation began.
  *
  * <p>The table has a limited size, and different values may share a slot. As in a Bloom filter, a
  * collision can hide a contradiction but never invent one.
@@ -49,7 +49,7 @@ final class Overwrites {
      * Records the end of an operation.
      *
      * @param at the event's position among all events
-     * @return whether the operation changed the value
+     * @return whether the operation was a write or a successful cas
      */
     boolean ended(Value part, Operation operation, long at) {
         Value written = written(operation);

@@ -41,8 +41,8 @@ import java.util.Map;
  *       must have taken a, and must have begun before the dequeue of b ended. That is the deadline
  *       of a. Crashed dequeues never end, so they overtake no element, and only their beginnings
  *       matter. So the elements, sorted by deadline, get the dequeues, sorted by beginning. If this
- *       fails, no assignment exists. If the history is valid with the assignment, it is valid.
- *       Otherwise the search decides.
+ *       meets all deadlines and leaves no violation, the history is valid. Otherwise a search
+ *       decides.
  * </ol>
  */
 final class Queues {

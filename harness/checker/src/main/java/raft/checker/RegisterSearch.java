@@ -873,7 +873,8 @@ final class RegisterSearch {
 
     /**
      * Returns the cost of the crashed operations used. Each costs more than any operation that is
-     * not done, because one that is used early is missing later, and no beam looks that far ahead.
+     * not done, because a crashed operation that is used early may be needed later, and no beam
+     * looks that far ahead.
      */
     private int scarcity(int usage) {
         return (int) Math.min(1 << 22, 200L * usages.total(usage));

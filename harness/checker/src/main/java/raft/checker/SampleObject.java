@@ -18,7 +18,7 @@ final class SampleObject {
 
     private final String kind;
 
-    /** Whether the object belongs to a store, whose functions answer slightly differently. */
+    /** Whether the object is for the model "store", whose functions answer slightly differently. */
     private final boolean stored;
 
     /** The number of different values; 0 if each value is used only once. */

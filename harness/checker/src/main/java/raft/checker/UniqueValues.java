@@ -12,9 +12,9 @@ import java.util.Arrays;
  * a search (Gibbons and Korach, <em>Testing shared memories</em>, 1997, extended by cas).
  *
  * <p><em>Blocks</em>: all operations on a value must be next to each other: its write, its reads,
- * and the cas that replaces it, if there is one. So a write and the cas that follow it form a
- * block. The order inside a block is known. It is possible if and only if no operation ended before
- * an earlier one in the block began.
+ * and the cas that replaces it, if there is one. So a write, the chain of cas that builds on it,
+ * and the reads of their values form a block. The order inside a block is known. That order is
+ * possible if and only if no operation ended before an earlier one in the block began.
  *
  * <p><em>Order of the blocks</em>: let f be the earliest end and s the latest beginning in a block.
  * Block i must come before block j if and only if f(i) &lt; s(j), because then some operation of i

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Tests the committed histories: checked as a whole, checked event by event, and explained. */
+/**
+ * Tests the histories in histories/corpus: checked as a whole, checked event by event, and
+ * explained.
+ */
 class CorpusTest {
     private static final Path FOLDER = Path.of("../../histories/corpus");
 
@@ -34,8 +37,8 @@ class CorpusTest {
     }
 
     /**
-     * Violations that test runs found have a description beside them. It must still match the
-     * history.
+     * A violation from a test run has a description in a .md file. The description must still match
+     * the history.
      */
     @TestFactory
     Stream<DynamicTest> explanation() throws IOException {
@@ -54,8 +57,8 @@ class CorpusTest {
         assertThat(verdict).isInstanceOf(Verdict.Violation.class);
         Verdict.Explanation why = ((Verdict.Violation) verdict).explanation();
         HistoryEvent last = why.events().getLast();
-        // In the committed history, each operation without a completion has its own process. So the
-        // numbers may differ from those in the description.
+        // In the corpus, each operation without a completion has its own process. So the numbers
+        // may differ from those in the description.
         assertThat(words)
                 .as("the operation that nothing can explain")
                 .containsPattern(

@@ -87,7 +87,10 @@ class ExplanationTest {
         }
     }
 
-    /** In some models, the smallest contradiction has hundreds of operations. */
+    /**
+     * In some models, the smallest contradiction has hundreds of operations. The explanation must
+     * still be short.
+     */
     @Test
     void mistakesInLongHistoriesAreExplainedByFewOperations() {
         for (Model model : Samples.models()) {

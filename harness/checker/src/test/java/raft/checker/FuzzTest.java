@@ -70,7 +70,8 @@ class FuzzTest {
     }
 
     /**
-     * Tests the algorithms without a search, with more open operations than brute force can handle.
+     * Tests the algorithms that need no search, with more open operations than brute force can
+     * handle.
      */
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")

@@ -42,7 +42,8 @@ class LiveCheckerTest {
     }
 
     /**
-     * Crashed operations are used only if they are observed. That must not cause false violations.
+     * The live checker applies a crashed operation only if another operation observes its effect.
+     * That must not cause false violations.
      */
     @Test
     void neverAccusesWideValidHistories() {
@@ -109,7 +110,7 @@ class LiveCheckerTest {
         long spentNanos = threads.getCurrentThreadCpuTime() - start;
         assertThat(live.verdict()).isInstanceOf(Verdict.Valid.class);
         assertThat(spentNanos / 100_000).as("ns per operation").isLessThan(40_000);
-        // Less than the operations of one second.
+        // At 5,000 operations per second, the checker lags by less than one second.
         assertThat(behindMost).isLessThan(5_000);
     }
 

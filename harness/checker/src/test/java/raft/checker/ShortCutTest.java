@@ -15,7 +15,10 @@ import raft.checker.model.Samples;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Tests that the algorithms without a search decide many small histories, and also wide ones. */
+/**
+ * Tests that the algorithms that need no search decide many small histories, and also highly
+ * concurrent ones.
+ */
 class ShortCutTest {
     static List<Model> models() {
         return Samples.models().stream()
@@ -53,7 +56,7 @@ class ShortCutTest {
         }
     }
 
-    /** Refused cas make this hard: the order must be repaired in many places. */
+    /** Refused cas operations make this hard: the order must be repaired in many places. */
     @ParameterizedTest(name = "{0} processes, {1} crashed")
     @CsvSource({"3, 0", "10, 0", "60, 0", "3, 0.3", "10, 0.05", "60, 0.01"})
     void decideRegistersWithUniqueValues(int concurrency, double crashShare) {

@@ -57,7 +57,8 @@ class StreamCheckerTest {
     }
 
     /**
-     * With crashed operations, refused cas are taken on trust. That must not cause wrong verdicts.
+     * If operations have crashed, the checker may accept a refused cas without checking it. That
+     * must not cause wrong verdicts.
      */
     @Test
     void agreesWithTheGeneralSearchOnWideHistoriesWhereItIsCertain() throws IOException {

@@ -26,7 +26,9 @@ final class WithdrawnAccusationTest {
         }
     }
 
-    /** The search of key "a" makes a mistake on purpose, and the general search corrects it. */
+    /**
+     * A faked short cut reports a false violation for key "a", and the general search corrects it.
+     */
     @Test
     void otherKeysAreStillJudged() {
         done("a", "write", Value.of(1), Value.of(1));

@@ -20,7 +20,7 @@ public interface Inspection {
     CompletableFuture<List<NodeStatus>> statuses(long timeoutMillis);
 
     /**
-     * Returns a part of every node's log, sorted by name.
+     * Returns a part of every node's log, sorted by node name.
      *
      * @param fromIndex first log index, ≥ 1
      * @param count maximum number of entries, ≥ 1

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * Runs Docker Compose, which is a plugin of the docker command or a program of its own. Version 1
- * works as well, because Debian 12 ships only that version.
+ * is supported too, because Debian 12 ships only that version.
  */
 final class Compose {
     private static final List<List<String>> NAMES =

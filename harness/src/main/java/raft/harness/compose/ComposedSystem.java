@@ -85,7 +85,9 @@ public final class ComposedSystem implements SystemUnderTest, Deployment {
         return file.helpers();
     }
 
-    /** Returns the name of the Compose file's folder, which is also Compose's project name. */
+    /**
+     * Returns the name of the Compose file's folder, which is also Compose's default project name.
+     */
     @Override
     public String name() {
         Path parent = source.toAbsolutePath().normalize().getParent();

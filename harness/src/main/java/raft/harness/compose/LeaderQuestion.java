@@ -49,8 +49,8 @@ final class LeaderQuestion {
      * What is known about a node.
      *
      * @param role "leader", "follower", or "" if unknown
-     * @param term grows with each new leader, like a term in Raft: a leader that was replaced may
-     *     still believe that it leads
+     * @param term grows with each new leader, like a term in Raft. So the lab can recognize a
+     *     replaced leader that still claims to lead
      * @param words what the URL or the command answered, for the user
      */
     record Answer(String role, long term, String words, long atNanos) {

@@ -215,7 +215,7 @@ final class EtcdClients implements SystemClients {
     }
 
     /**
-     * Returns how an operation without an answer ended. Only a failed connection proves that the
+     * Returns how an operation without an answer ended. Only a failure to connect proves that the
      * request was never sent.
      */
     private Learnt learnt(Throwable failure) {

@@ -6,8 +6,8 @@ import java.net.http.HttpRequest;
 import java.time.Duration;
 
 /**
- * etcd's JSON gateway. It accepts gRPC calls as HTTP POST requests, with strings in base64 and
- * 64-bit numbers as strings.
+ * etcd's JSON gateway. It accepts gRPC calls as HTTP POST requests, with keys and values in base64,
+ * and 64-bit numbers as strings.
  */
 final class Gateway {
     private Gateway() {}

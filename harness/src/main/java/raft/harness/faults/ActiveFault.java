@@ -10,7 +10,7 @@ public record ActiveFault(long id, String kind, FaultAction action) {
     /** The kind of a change of members that a user makes in the shell. */
     public static final String MEMBERSHIP_CHANGE = "membership-change";
 
-    /** Returns whether this change stays. Membership faults of the catalogue are healed. */
+    /** Returns whether this is a user's change of members, which is never healed. */
     public boolean isPermanent() {
         return kind.equals(MEMBERSHIP_CHANGE);
     }

@@ -7,8 +7,8 @@ import java.util.function.Function;
 
 /**
  * The members of the cluster, in the order in which a kind of fault selects its nodes: first the
- * voters, then the other members. The {@link Target} decides which voter comes first. Each method
- * is pure and returns one form of a fault.
+ * voters, then the other members. The {@link Target} decides which voter comes first. All methods
+ * are pure.
  *
  * @param order voters, then the other members
  * @param voterCount at least 1
@@ -19,7 +19,7 @@ record Among(List<String> order, int voterCount) {
                     "offsetMillis",
                     -86_400_000L,
                     86_400_000L,
-                    // Jumps in both directions, with magnitudes spread evenly from 11 ms to 288 s.
+                    // Jumps in both directions, from 11 ms to 288 s on a logarithmic scale.
                     -4_100,
                     11,
                     -11,

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
  * all that a cluster must understand. If a cluster does not support an action, it answers with
  * {@link FaultOutcome.Status#SKIPPED} and the reason.
  *
- * <p>Every action lasts until it is healed; each one describes what healing means. Actions of
+ * <p>Most actions last until they are healed; their comments say what healing means. Actions of
  * several faults may be active at the same time, even on the same node or link. Healing one leaves
  * the others active.
  */
@@ -301,7 +301,7 @@ public sealed interface FaultAction {
         }
     }
 
-    /** Resets the nodes' wall clocks, which ends all faults on them. There is nothing to heal. */
+    /** Resets the nodes' wall clocks, which undoes all jumps. There is nothing to heal. */
     record ClockReset(List<String> nodes) implements Clock {
         public ClockReset {
             nodes = List.copyOf(nodes);

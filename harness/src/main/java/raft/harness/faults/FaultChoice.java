@@ -29,8 +29,8 @@ public record FaultChoice(List<Request> requests) {
      * @param label the name that the user wrote, for example "partition" or "clock-jump"
      * @param kinds the kinds from which a plan may choose
      * @param recipes the recipes from which a plan may choose, in their usual order
-     * @param insisted whether the run needs proof of such a fault to count as enough evidence. This
-     *     is false for "all", which means everything that the cluster supports
+     * @param insisted whether the run needs a proven fault of this request even if the cluster
+     *     skips them all. This is false for "all", which means everything that the cluster supports
      */
     public record Request(
             String label, Set<FaultKind> kinds, List<Recipe> recipes, boolean insisted) {

@@ -20,10 +20,10 @@ import java.util.stream.Stream;
  * voters and a number into a {@link FaultAction}.
  *
  * <p>The members come in a random order that is stored in the plan, so "a random minority" means
- * the same nodes whenever the plan is replayed. Kinds that target the leader wait until a node is
- * elected. Programs may never report one; then these kinds use the first node of the order.
- * Minorities and majorities are counted among the committed voters if these are known. Members that
- * do not vote belong to the last side.
+ * the same nodes whenever the plan is replayed. Kinds that target the leader wait until a leader is
+ * elected. A program under test may never report a leader; then these kinds use the first node of
+ * the order. Minorities and majorities are counted among the committed voters if these are known.
+ * Members that do not vote belong to the last side.
  */
 // The annotation is needed because a functional interface cannot say that its functions are pure.
 @SuppressWarnings("ImmutableEnumChecker")
@@ -38,7 +38,7 @@ public enum FaultKind {
     PARTITION_MAJORITY(Family.PARTITION, Target.ANY, Among::majorityEachAlone),
     /** Two sides of equal size, or as equal as possible. */
     PARTITION_HALVES(Family.PARTITION, Target.ANY, among -> among.split(among.voterCount() / 2)),
-    /** The largest group with less than a third of the voters against the others. */
+    /** The largest group below a third of the voters (at least one node) against the others. */
     PARTITION_MINORITY_THIRD(
             Family.PARTITION,
             Target.ANY,
@@ -329,7 +329,7 @@ public enum FaultKind {
         return decision.apply(among, number == null ? parameter.usual() : number);
     }
 
-    /** Whether this kind affects links between nodes, or replaces one node by another. */
+    /** Whether this kind affects links, changes the voters or transfers leadership. */
     public boolean needsSeveralNodes() {
         return family == Family.PARTITION
                 || family == Family.PACKETS
@@ -423,7 +423,7 @@ public enum FaultKind {
         return target;
     }
 
-    /** Whether plans use this kind only if the user names it, not only its family. */
+    /** Whether plans use this kind only if the user names it. Naming its family is not enough. */
     public boolean byNameOnly() {
         return byNameOnly;
     }

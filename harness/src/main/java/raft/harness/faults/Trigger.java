@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * An event that starts or ends a planned fault. The plan also has a time for both. The fault waits
- * for the time and for the event, so an event can only delay it.
+ * An event that starts or ends a planned fault. The plan also has a start time and an end time. The
+ * fault waits for the time and for the event, so an event can only delay it.
  */
 public sealed interface Trigger {
     Trigger TIME = new Time();

@@ -28,9 +28,9 @@ public record Gate(String name, boolean passed, String words) {
      * Minimum share of operations that the system must have decided. Below it, the run hardly shows
      * how the system behaves.
      *
-     * <p>Generated plans leave at least a third of the time without faults, and no run of a correct
-     * system fell below 40 %. A plan that prevents a majority nearly all the time also fails the
-     * gate, because it shows too little.
+     * <p>Generated plans leave some time without faults, and no run of a correct system fell below
+     * 40 %. A plan that prevents a majority nearly all the time also fails the gate, because it
+     * shows too little.
      */
     private static final double DECIDED_SHARE_MIN = 0.1;
 
@@ -119,7 +119,10 @@ public record Gate(String name, boolean passed, String words) {
         return List.copyOf(gates);
     }
 
-    /** Judges only whether the cluster answered again after all faults were gone. */
+    /**
+     * Judges only the final phase: whether the final reads succeeded and the members' states could
+     * be compared.
+     */
     public static List<Gate> ofFinalPhase(RunRecord record) {
         List<Gate> gates = new ArrayList<>();
         gates.add(finalReads(record));

@@ -33,8 +33,9 @@ public final class NodeLogs {
     private NodeLogs() {}
 
     /**
-     * Returns the lines in which nodes report a broken rule or a crash, at most {@value
-     * #LINES_MAX}. The line after a crash report is added, because it often names the cause.
+     * Returns the lines in which nodes report a crash, then the lines that match {@code failures},
+     * at most {@value #LINES_MAX} of each. The line after a crash report is added, because it often
+     * names the cause.
      *
      * @param runFolder folder with nodes/ID/node.log
      * @param failures regular expressions for further lines that count as violations

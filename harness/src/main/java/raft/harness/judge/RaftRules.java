@@ -102,8 +102,8 @@ public final class RaftRules {
     }
 
     /**
-     * Allows a node to forget its terms and votes when it starts the next time, because a fault
-     * damaged or replaced its disk.
+     * Allows a node to forget its terms and votes at every later restart, because a fault damaged
+     * or replaced its disk.
      */
     public void mayForget(String node) {
         forgetful.add(node);
@@ -186,7 +186,10 @@ public final class RaftRules {
         }
     }
 
-    /** Checks that a durable term never decreases. A killed node may forget an unsynced term. */
+    /**
+     * Checks that a term never decreases. Nodes must report only synced terms, because a killed
+     * node may forget an unsynced one.
+     */
     private void reaches(String name, Node node, long term) {
         if (term < node.term) {
             broken("terms (§5.1)", name + " went back from term " + node.term + " to term " + term);

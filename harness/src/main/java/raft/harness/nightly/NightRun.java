@@ -75,13 +75,17 @@ public record NightRun(
     }
 
     /**
-     * Returns the first test with the worst result. Among canaries, this is one that found its bug.
+     * Returns the first test with the worst result. For a canary, a test that found the bug counts
+     * as the worst.
      */
     static NightRun worst(List<NightRun> runs) {
         return Collections.max(runs, Comparator.comparing(run -> Outcome.of(run.verdict())));
     }
 
-    /** Returns the command that explains a test, or prints its log if the test has no folder. */
+    /**
+     * Returns the command that explains a test. If the test has no folder, the command prints the
+     * test's log.
+     */
     static String explain(String run, Path log) {
         return run.isEmpty()
                 ? "cat " + ShortPath.argument(log)

@@ -375,8 +375,8 @@ public final class StatusProbe implements AutoCloseable {
 
     /**
      * Reads the voters of a configuration, for example {@code {"committed": true, "members":
-     * [{"id": "n1", "voter": true}, …]}}. Returns an empty list if it is not committed yet, because
-     * it may never be.
+     * [{"id": "n1", "voter": true}, …]}}. Returns an empty list if the configuration is not
+     * committed yet, because it may still be discarded.
      */
     private static List<String> voters(JsonNode json) {
         List<String> voters = new ArrayList<>();

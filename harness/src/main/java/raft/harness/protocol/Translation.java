@@ -34,8 +34,8 @@ public final class Translation {
     public record Learnt(Ending ending, @Nullable Value value) {}
 
     /**
-     * Returns the request for an operation. If the value of a read, write or compare-and-set is a
-     * pair [version, …], the operation is on a versioned register.
+     * Returns the request for an operation. The operation is on a versioned register if the value
+     * of a read or write is a pair, or if the new value of a compare-and-set is a pair.
      *
      * @throws IllegalArgumentException if the protocol has no such request; the message is one
      *     clause

@@ -33,8 +33,9 @@ public final class Exports {
     private Exports() {}
 
     /**
-     * Writes Chrome trace events, which Perfetto and chrome://tracing can open. Clients and faults
-     * appear as processes, operations and single faults as slices. Times are in microseconds.
+     * Writes Chrome trace events, which Perfetto and chrome://tracing can open. The trace has two
+     * processes, "clients" and "faults". Each operation and each fault is a slice. Times are in
+     * microseconds.
      *
      * @param events numbers of the events to write, whole operations, in order
      */

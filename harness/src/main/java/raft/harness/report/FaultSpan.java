@@ -47,9 +47,7 @@ public record FaultSpan(
         return name.replaceFirst(" #\\d+$", "");
     }
 
-    /**
-     * Returns when the fault was certainly over: when it was healed, or else the end of the run.
-     */
+    /** Returns when the fault's heal finished, proven or not, or else the end of the run. */
     public long endNanos(long runEndNanos) {
         return healedNanos >= 0 ? healedNanos : runEndNanos;
     }

@@ -65,8 +65,9 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
      * Reads the messages of a run; none if the file does not exist.
      *
      * @param nodes the nodes in the order of the page
-     * @param firstRequestMicros when the first client sent a request, according to the history. The
-     *     file counts from the start of the cluster, so its first request links the two clocks.
+     * @param firstRequestMicros when the first client sent a request, according to the history.
+     *     Times in the file count from the start of the cluster, so the first request is used to
+     *     align the two clocks.
      * @param failureMicros when the run failed; Long.MAX_VALUE if it did not
      */
     static NodeMessages read(

@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Draws the few operations that contradict each other as text, each with its label.
+ * Draws a counterexample as text: the few operations that contradict each other, each with its
+ * label.
  *
  * <p>The events keep their order, but the time axis is not to scale: a short operation is as wide
  * as its label, and long operations and gaps share the remaining columns.
@@ -73,7 +74,7 @@ public final class OperationsPicture {
     /**
      * Returns the lines of the drawing.
      *
-     * @param events whole operations, in order
+     * @param events invocations and their completions, in order
      * @param width columns of the terminal
      */
     public static List<String> draw(List<HistoryEvent> events, int width) {

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The frame of the HTML pages that are not about one run: the list of runs, and nightly runs. Like
- * a run's page, each is a single file without external resources.
+ * The frame of the HTML pages that are not about one run, such as the list of runs. Like a run's
+ * page, each is a single file without external resources.
  */
 public final class Page {
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");

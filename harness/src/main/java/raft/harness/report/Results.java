@@ -66,7 +66,7 @@ public record Results(
 
     /**
      * @param injected "installed", "skipped", "indeterminate" or "never" (the run ended first)
-     * @param healed the same for the end of the fault
+     * @param healed result of the heal, with the same values as {@code injected}
      * @param longestUnavailableMillis longest time between two successes, from the start of the
      *     fault to the first success after its end; -1 if not recorded
      * @param recoveryMillis from the end of the fault to the first success of an operation started

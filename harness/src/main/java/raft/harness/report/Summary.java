@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** A run's results as text for a terminal of at least 80 columns. */
 public final class Summary {
-    /** The line fits into 80 columns. */
+    /** One row of the fault table; fits into 80 columns. */
     private static final String FAULT_LINE = "  %-25s %7s %7s  %-8s %-8s %7s %8s";
 
     private Summary() {}

@@ -43,7 +43,8 @@ public final class TextTimeline {
     /**
      * Returns the lines of the drawing.
      *
-     * @param events numbers of the events to show, whole operations, in order
+     * @param events numbers of the events to show, in order; invocations come with their
+     *     completions
      * @param width columns of the terminal
      */
     public static List<String> draw(

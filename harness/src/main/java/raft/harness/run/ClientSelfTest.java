@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks whether the client of another system tells the truth, before a run blames the system.
+ * Tests the client of another system before a run, so that its bugs are not blamed on the system.
  *
  * <p>The test takes about three seconds. It uses its own keys and leaves no trace in the history.
  * It finds the mistakes that look like a bug of the system: a write that is reported as failed but

@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What is known about the cluster during a run: the leader, the nodes that faults keep away, and
- * the nodes that have not caught up. The interpreter passes on everything that it learns, and asks
- * whether a fault's trigger has fired.
+ * What is known about the cluster during a run: the leader, the nodes that are away (down, frozen,
+ * removed or cut off), and the nodes that have not caught up. The interpreter passes on everything
+ * that it learns, and asks whether a fault's trigger has fired.
  */
 final class ClusterState {
     private final List<String> members;
@@ -118,7 +118,10 @@ final class ClusterState {
 
     // ---- Events ----
 
-    /** Returns the state before an event, for a later call of {@link #happened}. */
+    /**
+     * Returns the current term or count that a trigger watches, for a later call of {@link
+     * #happened}.
+     */
     long mark(Trigger trigger) {
         return switch (trigger) {
             case Trigger.LeaderElected ignored -> newestTerm;
@@ -133,7 +136,7 @@ final class ClusterState {
         return !(trigger instanceof Trigger.LeaderElected) || seesTerms();
     }
 
-    /** Returns whether the event has happened since {@code mark}. */
+    /** Returns whether the trigger's event has happened since {@code mark}. */
     boolean happened(Trigger trigger, long mark) {
         return switch (trigger) {
             case Trigger.Time ignored -> true;

@@ -504,7 +504,7 @@ public final class Interpreter {
         }
     }
 
-    /** Returns whether a fault waits for an event now, because its time has come. */
+    /** Returns whether a fault is due to start or end, but still waits for its event. */
     private boolean awaitsEvent() {
         long nowMillis = now() / 1_000_000;
         return !armed.isEmpty()
@@ -535,8 +535,8 @@ public final class Interpreter {
     }
 
     /**
-     * Returns whether the first fault would hit a cluster that has no data to lose yet. A fault at
-     * time 0 is meant to do that.
+     * Returns whether the first fault must wait because the cluster has no data to lose yet. A
+     * fault planned for time 0 never waits.
      */
     private boolean awaitsFirstWrite(PlannedFault next) {
         return cluster.startsSlowly()
@@ -578,7 +578,10 @@ public final class Interpreter {
                         && waiting.stream().anyMatch(later -> later.id() == id));
     }
 
-    /** A fault that targets the leader also waits for one, or it would hit a follower. */
+    /**
+     * A fault that targets the leader also waits until there is a leader, or it would hit a
+     * follower.
+     */
     private boolean isTriggered(PlannedFault fault, long mark) {
         return state.happened(fault.trigger(), mark)
                 && !(fault.target().needsLeader() && state.awaitsLeader());

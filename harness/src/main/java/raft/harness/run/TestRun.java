@@ -397,7 +397,8 @@ public final class TestRun {
             interpreter.run();
         } finally {
             List<Judgment> broken = brokenRules(transitions);
-            // Simulated nodes and programs know more than they report, so they check themselves.
+            // A cluster of simulated nodes or programs sees more than its nodes report, so it
+            // checks the rules itself.
             judgments.addAll(cluster instanceof SelfChecking ? findings(cluster) : broken);
             cluster.crashes()
                     .forEach(line -> judgments.add(Judgment.violation(Judgment.CRASH, line)));

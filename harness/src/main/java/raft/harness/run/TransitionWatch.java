@@ -32,7 +32,10 @@ final class TransitionWatch implements AutoCloseable {
     private final Map<String, Transition> last = new HashMap<>();
     private long newestCommitIndex;
 
-    /** When the last processed request was sent. Changes that arrive later happened after this. */
+    /**
+     * When the last answered request for changes was sent. Changes that are not known yet happened
+     * after this time.
+     */
     private long takenNanos;
 
     private long askedNanos;

@@ -37,8 +37,8 @@ public final class Parcel {
     /**
      * Writes a folder and everything in it.
      *
-     * @param exitStatus the command's result. The process itself ends with 0, because schedulers
-     *     repeat a job that fails.
+     * @param exitStatus the command's real exit status. The process itself exits with 0, because
+     *     schedulers repeat a job that fails.
      */
     public static void write(Path folder, int exitStatus, Writer log) throws IOException {
         log.write(BEGIN + "\n");

@@ -25,7 +25,8 @@ public record Shard(int number, int of) implements Comparable<Shard> {
     }
 
     /**
-     * Reads for example "2/3". Some schedulers count from 0, so "0/3" is another name for "3/3".
+     * Parses a text such as "2/3". Some schedulers count from 0, so "0/3" is another name for
+     * "3/3".
      *
      * @throws IllegalArgumentException with a sentence for the user
      */

@@ -33,7 +33,7 @@ public final class ShardFolders implements AutoCloseable {
     }
 
     /**
-     * Returns all folders that contain a file with this name, sorted by their own names.
+     * Returns all folders that contain a file with this name, sorted by folder name.
      *
      * @throws IllegalArgumentException with a sentence for the user if a part has no results
      */

@@ -199,8 +199,8 @@ public final class Swarm implements AutoCloseable {
     }
 
     /**
-     * Fetches the log of a finished container. Returns the shard's exit status, unless the log is
-     * incomplete.
+     * Fetches the log of a finished container. Returns the shard's exit status, or nothing if there
+     * is no complete log.
      */
     private OptionalInt results(List<Task> tasks, Set<String> down, Path log)
             throws IOException, InterruptedException {

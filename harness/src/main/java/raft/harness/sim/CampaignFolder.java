@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The folder of a campaign.
+ * The folder of a campaign, which is a search through many seeds.
  *
  * <p>It contains {@code campaign.json} (parameters and results), {@code coverage.json}, {@code
  * failures.jsonl} (each failure is added when it is found) and a minimised scenario for each broken

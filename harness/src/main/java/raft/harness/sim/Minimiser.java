@@ -109,7 +109,10 @@ public final class Minimiser {
         return smaller != null && inTime() && fails(smaller) ? smaller : now;
     }
 
-    /** Returns the scenario with an explicit list of its operations, if it still fails that way. */
+    /**
+     * Replaces the generated workload with a list of its operations, if the scenario then still
+     * fails.
+     */
     private Scenario scripted(Scenario scenario) {
         SimRun.Result result = SimRun.run(scenario, code, null);
         if (scenario.script() != null) {

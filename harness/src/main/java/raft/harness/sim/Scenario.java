@@ -53,8 +53,8 @@ public record Scenario(
 
     /**
      * The workloads from which a seed picks one; repeated entries are more likely. Registers are
-     * the most frequent, because their checker can handle the longest histories. Each of the other
-     * workloads finds bugs that no other one finds.
+     * the most frequent, because their checker can handle the longest histories. The other
+     * workloads are included because each finds some bugs that the rest miss.
      */
     private static final List<String> DRAWN =
             List.of(

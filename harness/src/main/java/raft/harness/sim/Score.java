@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * Measures the detection score.
  *
  * <p>Each planted bug runs with one seed after another until something detects it. Each benign edit
- * also runs with many seeds, and nothing may report it.
+ * also runs with many seeds; a report about it would be a false alarm.
  */
 public final class Score {
     private static final long RUN_MILLIS = 60_000;

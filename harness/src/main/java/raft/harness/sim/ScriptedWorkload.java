@@ -14,8 +14,9 @@ import java.util.Set;
 /**
  * Runs operations from a list, so that the minimiser can remove some of them.
  *
- * <p>Each operation starts at its time, or later if its process is busy. If a process is replaced
- * after an unknown outcome, its successor runs the remaining operations.
+ * <p>Operations start in order, each at its time. If an operation's process is busy, all later
+ * operations wait too. If a process is replaced after an unknown outcome, its successor runs the
+ * remaining operations.
  */
 final class ScriptedWorkload implements Workload {
     private static final Value NO_VERSION = Value.of(Value.NIL, Value.NIL);

@@ -145,6 +145,6 @@ final class Service {
     }
 
     private static String seconds(long nanos) {
-        return nanos == NEVER ? "for ever" : String.format("%.2f s", nanos / 1e9);
+        return nanos == NEVER ? "forever" : String.format("%.2f s", nanos / 1e9);
     }
 }

@@ -141,8 +141,7 @@ public record SimOptions(
     /**
      * Picks from the seed which disturbances are on, and how strong they are.
      *
-     * <p>So seeds differ in kind. A run in which many things are slightly disturbed finds other
-     * bugs than one in which a single thing is disturbed badly.
+     * <p>Many slight disturbances find different bugs than a single severe one.
      */
     public static SimOptions swarm(long seed) {
         Draw draw = new Draw(seed);

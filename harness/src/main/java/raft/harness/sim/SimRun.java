@@ -44,7 +44,7 @@ public final class SimRun {
      * @param history what the clients saw
      * @param coverage what the run reached; null if the run failed to start or was aborted
      * @param faults what the planned faults did
-     * @param afterRun whether a rule broke only in the liveness phase after the run
+     * @param afterRun whether a safety rule broke only in the liveness phase after the run
      */
     public record Result(
             Judgment judgment,

@@ -57,8 +57,8 @@ public interface SimulatedCluster extends Cluster, SelfChecking {
     void trace(@Nullable Trace trace);
 
     /**
-     * Reports everything from now on to {@code log}, starting with the nodes' lines about their
-     * start. Closing the cluster also closes {@code log}.
+     * Reports everything from now on to {@code log}, beginning with the lines that the nodes logged
+     * at startup. Closing the cluster also closes {@code log}.
      */
     void nodeLog(NodeLog log);
 

@@ -26,9 +26,9 @@ import java.util.function.Consumer;
  * with one blocking call per operation. This class does the rest.
  *
  * <p>Every client process has its own session, which is opened before its first operation. Every
- * operation runs on its own thread and ends when its timeout expires, even if the library hangs. If
- * the node did not answer, the session is closed, and the next operation opens a new one. So a late
- * answer can never be mistaken for the answer to another request.
+ * operation runs on its own thread and ends at the latest when its timeout expires, even if the
+ * library hangs. If the node did not answer, the session is closed, and the next operation opens a
+ * new one. So a late answer can never be mistaken for the answer to another request.
  */
 public final class BlockingClients implements SystemClients {
     /** Key for workloads that use only one object. */

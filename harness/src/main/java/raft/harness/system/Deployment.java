@@ -74,7 +74,7 @@ public interface Deployment {
     /**
      * Creates and starts the containers of all nodes. They must not restart automatically.
      *
-     * @throws IOException if one does not start; the message is one sentence
+     * @throws IOException if a container does not start; the message is one sentence
      */
     void start(Site site) throws IOException;
 }

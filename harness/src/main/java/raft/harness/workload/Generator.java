@@ -51,8 +51,8 @@ public interface Generator {
         record Do(long process, Operation operation) implements Step {}
 
         /**
-         * There is nothing to do before {@code untilNanos} or before another process becomes free.
-         * Long.MAX_VALUE means: wait until another process becomes free.
+         * Wait until {@code untilNanos} or until another process becomes free, whichever comes
+         * first. Long.MAX_VALUE means: wait until another process becomes free.
          */
         record Wait(long untilNanos) implements Step {}
 

@@ -30,8 +30,8 @@ public interface Workload {
     void completed(HistoryEvent completion);
 
     /**
-     * Returns the operations of the final phase, after all faults are healed. They read everything
-     * that was ever written.
+     * Returns the operations of the final phase, after all faults are healed. In most workloads,
+     * they read every key.
      */
     List<Operation> finalOperations();
 
@@ -56,7 +56,7 @@ public interface Workload {
         return false;
     }
 
-    /** Whether it only repeats the few operations that are left of a shrunk run. */
+    /** Whether this workload only replays the few operations that remain after a run was shrunk. */
     default boolean isShrunk() {
         return false;
     }
@@ -71,7 +71,9 @@ public interface Workload {
         /** The given process, which is free, must start this operation now. */
         record Do(long process, Operation operation) implements Next {}
 
-        /** There is nothing to do before {@code nanos} or before another process becomes free. */
+        /**
+         * Wait until {@code nanos} or until another process becomes free, whichever comes first.
+         */
         record WaitUntil(long nanos) implements Next {}
     }
 }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * @param hotPercent share of the operations that always use the first active key, 0 to 100
  * @param burstMillis 0 for a steady load; otherwise clients work for this time at twice the rate,
  *     then rest for the same time
- * @param sessions whether retries use sessions
+ * @param sessions whether the workload {@code retries} uses sessions
  */
 public record WorkloadOptions(
         int keys,
@@ -27,7 +27,7 @@ public record WorkloadOptions(
      * Returns these options with the changes in {@code words}.
      *
      * @param words for example {@code keys=2,hot=80}
-     * @throws IllegalArgumentException if an option is invalid; the message is one clause
+     * @throws IllegalArgumentException if an option is invalid
      */
     WorkloadOptions with(String words) {
         Map<String, String> given = new TreeMap<>();

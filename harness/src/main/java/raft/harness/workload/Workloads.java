@@ -121,7 +121,7 @@ public final class Workloads {
         return entry;
     }
 
-    /** Names of the workloads that every cluster can run. The default comes first. */
+    /** Names of all workloads except {@link #ECHO}. The default comes first. */
     public static List<String> names() {
         return NAMED.keySet().stream().filter(name -> !name.equals(ECHO)).toList();
     }

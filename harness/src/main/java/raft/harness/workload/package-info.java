@@ -1,6 +1,6 @@
 /**
- * Generates the operations of a run. All generators are pure functions of virtual time, free
- * processes and a random seed.
+ * Generates the operations of a run. They depend only on a random seed and on the caller's input:
+ * the time, the free processes and the completions.
  *
  * <p>This package must not depend on clusters, threads or the wall clock.
  */

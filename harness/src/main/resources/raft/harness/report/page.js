@@ -1,5 +1,5 @@
 "use strict";
-/* The list of runs and the pages of nights: filter, trends, copy buttons and theme. */
+/* The list of runs and the reports of nightly runs: filter, trends, copy buttons and theme. */
 (() => {
   const D = JSON.parse(document.getElementById("data").textContent), $ = id => document.getElementById(id);
   const css = name => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
@@ -60,7 +60,7 @@
     }
     if (!plots.length) $("plots").append(el("p", { class: "muted" }, "Trends need at least two results."));
   };
-  const theme = (name, keep) => { document.documentElement.dataset.theme = name; $("theme").textContent = name === "dark" ? "Light" : "Dark"; if (keep) try { localStorage.setItem("raftlab-theme", name); } catch (e) { /* a file may have no storage */ } charts(); };
+  const theme = (name, keep) => { document.documentElement.dataset.theme = name; $("theme").textContent = name === "dark" ? "Light" : "Dark"; if (keep) try { localStorage.setItem("raftlab-theme", name); } catch (e) { /* a page opened from a file may have no localStorage */ } charts(); };
   $("theme").onclick = () => theme(document.documentElement.dataset.theme === "dark" ? "light" : "dark", true);
   addEventListener("resize", () => plots.forEach(p => p.setSize({ width: $("plots").clientWidth, height: 190 })));
   let before; addEventListener("beforeprint", () => { before = document.documentElement.dataset.theme; theme("light"); }); addEventListener("afterprint", () => theme(before));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The commands recognise a node by its port. */
+/** The shell commands in these tests recognise a node by its port. */
 final class LeaderQuestionTest {
     @TempDir private Path folder;
     private final HttpClient http = HttpClient.newHttpClient();

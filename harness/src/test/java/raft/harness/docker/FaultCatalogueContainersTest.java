@@ -287,7 +287,7 @@ final class FaultCatalogueContainersTest {
             arrived = now;
             Thread.sleep(500); // The program in the pod may still hold packets.
         }
-        // The expected value is 100 of 200, plus or minus 6 standard deviations.
+        // Expect 100 duplicates for 200 packets, plus or minus 6 standard deviations.
         assertThat(arrived).isBetween(sent + 58, sent + 142);
         assertConnects("n1", "n2");
         assertProven(cluster.heal(twice));

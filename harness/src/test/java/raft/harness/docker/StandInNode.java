@@ -64,7 +64,7 @@ final class StandInNode {
     private static int countStart() throws IOException {
         Path file = Path.of(System.getenv("RAFT_DATA_DIR"), "starts");
         int starts = Files.exists(file) ? Integer.parseInt(Files.readString(file)) + 1 : 1;
-        // Sync it, or the next start after a power loss would not find the number of starts.
+        // Sync the file, or a power loss would lose the number of starts.
         Files.write(
                 file,
                 Integer.toString(starts).getBytes(StandardCharsets.UTF_8),

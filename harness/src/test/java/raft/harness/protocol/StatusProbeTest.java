@@ -54,7 +54,7 @@ final class StatusProbeTest {
         assertThatIOException().isThrownBy(() -> StatusProbe.parse("n1", "[]"));
     }
 
-    /** The lab must not mistake the old changes for those of a restarted node. */
+    /** The lab must not read the node's trace from the start again, as it does after a restart. */
     @Test
     void aNodeThatDoesNotAnswerForAWhileReportsNoChangeTwice() throws IOException {
         var hangs = new AtomicBoolean();

@@ -56,7 +56,10 @@ final class ClusterStateTest {
         assertThat(state.view().behind()).startsWith("n3", "n4");
     }
 
-    /** Otherwise a seed would not repeat the run: a later fault may select the first of them. */
+    /**
+     * A later fault may select the first of these nodes, so a seed repeats a run only if their
+     * order is fixed.
+     */
     @Test
     void nodesThatReturnTogetherHaveTheSameOrderInEveryRun() {
         state.faultStarted(1, new FaultAction.Kill(NODES));

@@ -150,7 +150,10 @@ final class TestRunTest {
                         "inject", "inject", "heal", "heal", "inject", "inject", "heal", "heal");
     }
 
-    /** With 1 ms, the final check runs out of time, but the live check has found the violation. */
+    /**
+     * With a budget of 1 ms, the final check runs out of time, but the live check has found the
+     * violation.
+     */
     @ParameterizedTest
     @CsvSource({"60000", "1"})
     void staleReadIsAViolationWithTheOperationsConcerned(long budgetMillis) throws Exception {
@@ -256,7 +259,7 @@ final class TestRunTest {
         assertThat(results.verdict()).as("%s", results.gates()).isEqualTo("valid");
     }
 
-    /** A dead node could not be frozen, so the pause would not be proven. */
+    /** A dead node cannot be frozen, so an earlier pause would not be proven. */
     @Test
     void pauseWaitsForAKillThatWasProvenLate() throws Exception {
         cluster.injectNanos = 3_000_000_000L;
@@ -270,7 +273,7 @@ final class TestRunTest {
                 .isBetween(0L, 100L);
     }
 
-    /** A frozen node could not shut down, so the restart would not be proven. */
+    /** A frozen node cannot shut down, so the restart would not be proven. */
     @Test
     void pauseWaitsForASlowRollingRestart() throws Exception {
         cluster.injectNanos = 15_000_000_000L;
@@ -434,7 +437,7 @@ final class TestRunTest {
         assertThat(results.verdict()).as("%s", results.gates()).isEqualTo("valid");
     }
 
-    /** A lock holder makes all other attempts fail, but the system still works. */
+    /** Comparisons also fail in a working system, for example while a client holds a lock. */
     @Test
     void comparisonsThatFailedCountAsWork() throws Exception {
         int[] count = {0};

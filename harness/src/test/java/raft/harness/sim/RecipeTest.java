@@ -56,7 +56,7 @@ final class RecipeTest {
                 new ArrayList<>(
                         Recipe.valueOf(family + "_STALE_LEADER")
                                 .faults(1, START_MILLIS, LENGTH_MILLIS, members));
-        // The record of this fault names the leader at the time when the first node has caught up.
+        // This extra fault only records which node leads when the node of fault 1 has caught up.
         faults.add(
                 new PlannedFault(
                         4,

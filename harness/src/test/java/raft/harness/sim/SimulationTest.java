@@ -75,7 +75,7 @@ final class SimulationTest {
      */
     @Test
     void plantedDifferenceBetweenJvmsIsFound() throws Exception {
-        // The other JVM must also get a bug that is not built in.
+        // Use a copy of K1, to check that a user-defined bug also reaches the other JVM.
         PlantedBug known = PlantedBug.named("K1");
         var mine = new PlantedBug("mine", "", known.file(), known.find(), known.replace());
         NodeCode code = NodeCode.planted(mine, SOURCES);

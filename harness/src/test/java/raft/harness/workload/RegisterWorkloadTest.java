@@ -60,7 +60,8 @@ final class RegisterWorkloadTest {
     }
 
     /**
-     * There are no completions, so no value was seen, and the other compare-and-sets expect nil.
+     * No operation completes here, so the workload sees no value. An ordinary compare-and-set
+     * therefore expects nil.
      */
     @Test
     void someCompareAndSetsExpectAnUnlikelyValue() {

@@ -44,8 +44,9 @@ import java.util.concurrent.Callable;
 /**
  * {@code ./raft dev bench checker}: measures how long the checker needs for a history.
  *
- * <p>Each generated history is checked once, without warm-up. The result is the median over several
- * seeds, from the events in memory to the verdict. Recorded histories are measured warm, with JMH.
+ * <p>Each generated history is checked once, without warm-up. The result is the time from events in
+ * memory to the verdict, as the median of several seeds. Recorded histories are measured warm, with
+ * JMH.
  */
 @Command(
         name = "checker",
@@ -104,7 +105,9 @@ public final class CheckerBench implements Callable<Integer> {
             names = "--operations",
             paramLabel = "N",
             split = ",",
-            description = "operations in histories with unique values (default: 1000 to 1000000)")
+            description =
+                    "operations in histories with unique values (default: 1000 to 1000000;"
+                            + " with --quick: 100000)")
     private List<Integer> counts = List.of();
 
     @Option(
@@ -117,7 +120,7 @@ public final class CheckerBench implements Callable<Integer> {
             names = "--data",
             paramLabel = "FOLDER",
             description =
-                    "folder with more recorded histories (.log, .txt, .edn, .json, .jsonl),"
+                    "folder with recorded histories (.log, .txt, .edn, .json, .jsonl),"
                             + " measured with JMH in a warm JVM")
     private @Nullable Path data;
 

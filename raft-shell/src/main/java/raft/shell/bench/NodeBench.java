@@ -78,7 +78,8 @@ public final class NodeBench implements Callable<Integer> {
             names = "--part",
             split = ",",
             paramLabel = "PART",
-            description = "what to measure: ${COMPLETION-CANDIDATES} (default: all)")
+            description =
+                    "what to measure: ${COMPLETION-CANDIDATES} (default: all, unless --quick)")
     private @Nullable List<Part> parts;
 
     @Option(
@@ -88,10 +89,16 @@ public final class NodeBench implements Callable<Integer> {
             description = "numbers of clients to try (default: 1,16,64,256)")
     private List<Integer> clients = List.of(1, 16, 64, 256);
 
-    @Option(names = "--rounds", paramLabel = "N", description = "rounds per store (default: 5)")
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "rounds per store (default: 5; with --quick: 1)")
     private @Nullable Integer rounds;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "length of a round (default: 4)")
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            description = "length of a round (default: 4; with --quick: 1)")
     private @Nullable Double seconds;
 
     @Option(

@@ -3,7 +3,7 @@ package raft.shell.bench;
 /** A store under load, with its own client library. */
 interface Target extends AutoCloseable {
     /**
-     * Opens connections to the leader.
+     * Opens connections to the leader until there are {@code count}.
      *
      * @param count at least 1
      */

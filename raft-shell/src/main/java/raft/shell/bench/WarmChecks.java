@@ -41,7 +41,10 @@ public class WarmChecks {
 
     private final List<History> histories = new ArrayList<>();
 
-    /** Returns the histories of a folder. Skips empty files, as Porcupine's test data has one. */
+    /**
+     * Returns the history files of a folder. Skips empty files, because Porcupine's test data has
+     * one.
+     */
     static List<Path> files(Path folder) throws IOException {
         return CheckCommand.histories(folder).stream()
                 .filter(path -> path.toFile().length() > 0)

@@ -33,7 +33,10 @@ import java.util.Set;
 public final class DataCommands {
     private DataCommands() {}
 
-    /** Sends one request. Exit status: 0 done, 2 unknown, 255 certainly not done. */
+    /**
+     * Sends one request. Exit status: 0 if it succeeded or only its comparison failed, 2 if its
+     * outcome is unknown, otherwise 255.
+     */
     abstract static class Data extends Verb {
         @Option(
                 names = "--node",

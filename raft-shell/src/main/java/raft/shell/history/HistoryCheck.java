@@ -100,7 +100,7 @@ public final class HistoryCheck {
 
     private Result judged(boolean linearization) throws IOException {
         HistoryFormat format = HistoryFormat.detect(file);
-        // The search needs the other half.
+        // The events may use half of the heap. The search needs the other half.
         long fits = Runtime.getRuntime().maxMemory() / 2;
         if (linearization) {
             return inMemory(format, fits, true);

@@ -45,8 +45,8 @@ import java.util.function.Predicate;
  * <p>One thread owns the cluster: it polls the cluster, records the history and announces events.
  * All other threads send their requests to the owner.
  *
- * <p>Simulated time passes at {@link #speed}. At speed 0 it stands still and passes only while a
- * command waits, so that scripts are repeatable.
+ * <p>Simulated time passes at {@link #speed}. At speed 0, it passes only while a command waits, so
+ * that scripts are repeatable.
  */
 public final class LiveCluster implements AutoCloseable {
     /** A node that does not answer a status request in this time counts as hanging. */
@@ -59,7 +59,9 @@ public final class LiveCluster implements AutoCloseable {
     /** Number of clients for operations that the user types. */
     public static final long TYPED_PROCESSES = 100;
 
-    /** First process number of the user's clients if a loaded run has its own clients. */
+    /**
+     * First process number of the user's clients in a run from 'load', which has its own clients.
+     */
     private static final long BESIDE_LOADED = 100_000;
 
     /** Distance between the first process numbers of two workloads. */
@@ -120,7 +122,7 @@ public final class LiveCluster implements AutoCloseable {
      * @param folder folder of the run, for the history
      * @param announce receives one line per event of the cluster, from the owner thread
      * @param speed simulated seconds per second; ignored for containers
-     * @param loaded whether it is a loaded run, which has its own clients
+     * @param loaded whether the run was opened with 'load' and so has its own clients
      */
     public LiveCluster(
             Maker maker,
@@ -189,7 +191,7 @@ public final class LiveCluster implements AutoCloseable {
         return recorder.header().seed();
     }
 
-    /** Returns whether this is a loaded run, which has its own clients. */
+    /** Returns whether the run was opened with 'load' and so has its own clients. */
     public boolean isLoaded() {
         return typedFrom > 0;
     }
@@ -409,7 +411,8 @@ public final class LiveCluster implements AutoCloseable {
     /**
      * Waits until the status of the nodes fulfils a condition.
      *
-     * <p>If time stands still, a simulated cluster stops at exactly the event that fulfils it.
+     * <p>At speed 0 and without a workload, a simulated cluster stops at exactly the event that
+     * fulfils the condition.
      *
      * @return false if the condition did not hold in time
      */

@@ -163,7 +163,7 @@ public final class Session implements AutoCloseable {
      *
      * @param kind "docker", "sim" or "bin"
      * @param speed simulated seconds per second
-     * @param loaded whether it is a loaded run, which has its own clients
+     * @param loaded whether the run was opened with 'load' and so has its own clients
      * @throws IOException if the run's folder cannot be written
      */
     public LiveCluster take(

@@ -33,7 +33,7 @@ public final class Completions implements Completer {
 
     /**
      * @param tree all commands; they are never executed
-     * @param byLabel names by the label of an argument, in capitals
+     * @param byLabel the values to offer, by the label of an argument, for example NODE
      */
     public Completions(CommandLine tree, Map<String, Supplier<List<String>>> byLabel) {
         this.tree = tree;

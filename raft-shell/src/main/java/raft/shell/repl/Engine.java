@@ -25,8 +25,8 @@ public final class Engine {
     private boolean leaving;
 
     /**
-     * @param tree creates the commands that a line with this first word needs. Each line gets new
-     *     ones, because a command keeps its parsed arguments.
+     * @param tree takes a line's first word and creates the commands for that line. Each line gets
+     *     new ones, because a command keeps its parsed arguments.
      */
     public Engine(
             Function<String, CommandLine> tree, Session session, PrintWriter out, PrintWriter err) {

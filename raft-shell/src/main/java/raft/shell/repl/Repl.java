@@ -69,7 +69,8 @@ public final class Repl {
     private volatile PrintWriter answers;
 
     /**
-     * @param tree creates the commands that a line with this first word needs; all for ""
+     * @param tree takes a line's first word and creates the commands for that line; "" creates all
+     *     commands
      * @param names values for completion, by the label of an argument
      * @param historyFile keeps the typed lines for later sessions; null to forget them
      */
@@ -91,7 +92,7 @@ public final class Repl {
     /**
      * Sets lines to print above the first prompt.
      *
-     * @param lines may take long, because it runs in the background
+     * @param lines is called in the background, so it may be slow
      */
     public Repl telling(Supplier<List<String>> lines) {
         news = lines;
@@ -136,7 +137,7 @@ public final class Repl {
         int status = 0;
         fit();
         if (!dumb) {
-            // The terminal has echoed what the user typed so far. The prompt shows it again.
+            // Erase what the user has typed ahead, because the prompt prints that text again.
             out.print(CommandOutput.ERASE_LINE);
         }
         out.println(welcome());

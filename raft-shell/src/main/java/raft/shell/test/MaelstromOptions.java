@@ -54,7 +54,9 @@ final class MaelstromOptions {
         return name.equals("lin-kv") ? "register" : name;
     }
 
-    /** Returns the names of the nodes. As in Maelstrom, {@code --node-count} counts from 0. */
+    /**
+     * Returns the names of the nodes. With {@code --node-count}, they start at n0, as in Maelstrom.
+     */
     List<String> nodes(int count) {
         int first = nodeCount == null ? 1 : 0;
         return IntStream.range(first, first + count).mapToObj(i -> "n" + i).toList();

@@ -119,7 +119,7 @@ public final class ProgramTest {
 
     /** Returns the names of the nodes. */
     List<String> nodes(int count) {
-        // The names in a saved plan may count from 0.
+        // The names in a saved plan may start at n0.
         return saved == null || saved.plan().faults().isEmpty()
                 ? maelstrom.nodes(count)
                 : saved.plan().faults().getFirst().order().stream().sorted().toList();

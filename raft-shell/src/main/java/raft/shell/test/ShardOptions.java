@@ -140,8 +140,8 @@ final class ShardOptions {
     }
 
     /**
-     * Returns the exit status of a local search. Prints its results first, if a scheduler collects
-     * them.
+     * Returns the exit status of a local search. With {@code --print-results}, prints the results
+     * and returns 0 instead.
      */
     int ended(Path folder, int exitStatus) throws IOException {
         if (!printResults) {

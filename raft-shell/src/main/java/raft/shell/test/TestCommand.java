@@ -662,7 +662,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         }
     }
 
-    /** Takes all parameters from the file of the failed run. */
+    /** Takes all parameters from the scenario to repeat, if there is one. */
     private void repeatScenario() {
         try {
             scenario = programs.saved();
@@ -879,7 +879,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         }
         try {
             FaultPlan read = PlanFile.read(plan, members);
-            // The simulation has no spare nodes.
+            // This command starts the simulation without spare nodes.
             return kind.equals("sim") ? read.without(FaultPlan.spareBeside(members)) : read;
         } catch (IOException e) {
             throw new ParameterException(

@@ -103,7 +103,7 @@ public final class LoadCommand extends Verb {
 
     @Mixin ProgramOptions programs = new ProgramOptions();
 
-    /** Null for our own node. */
+    /** Creates runs of the user's program; null for our own node. */
     private @Nullable ProgramRuns runs;
 
     @Override

@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A verb that moves a simulated cluster in time. Time stops first, so that nothing else changes.
+ * A verb for time travel. It stops simulated time first, so that only the verb changes the cluster.
  */
 abstract class TravelCommand extends Verb {
     private static final String BROKEN = "BROKEN: ";

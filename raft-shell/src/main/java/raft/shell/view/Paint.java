@@ -53,7 +53,7 @@ public final class Paint {
     }
 
     /**
-     * Colours a part of a log by its term; neighbouring terms differ.
+     * Colours a part of a log by its term; consecutive terms get different colours.
      *
      * @param filled whether the colour is that of the background
      */

@@ -107,8 +107,8 @@ public final class StatusView {
      * Returns a warning unless all nodes name the same leader.
      *
      * <p>The nodes disagree if two of them claim to be leader, or if they name two leaders of one
-     * term. Otherwise, some have just not heard of the newest leader yet. If no node reports its
-     * leader, nodes without one cause no warning.
+     * term. Otherwise, some have just not heard of the newest leader yet. A node that knows no
+     * leader causes a warning only if another node reports one.
      */
     private static List<String> disagreement(List<NodeStatus> nodes, int width, Paint paint) {
         Map<Side, List<String>> sides = new LinkedHashMap<>();

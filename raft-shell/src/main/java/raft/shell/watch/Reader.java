@@ -45,7 +45,10 @@ final class Reader {
 
     private static final Set<String> TOPICS = Set.of("role", "state", "truncate", "config");
 
-    /** Log entries to read, so that a node that fell behind is still visible. */
+    /**
+     * Reading starts up to this many entries before the end of the longest log, so that a node that
+     * fell behind is still visible.
+     */
     private static final int ENTRIES_MAX = 600;
 
     private static final int ENTRIES_MIN = 200;

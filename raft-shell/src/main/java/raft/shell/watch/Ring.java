@@ -46,7 +46,8 @@ final class Ring {
 
     void draw(int top, int left, int width, int height) {
         List<Node> nodes = now.nodes();
-        // A ring of five nodes is higher than wide, so it is stretched to fill the space.
+        // With an odd number of nodes, none is at the very bottom. Stretch the ring to fill the
+        // height.
         double low = 1;
         for (int i = 0; i < nodes.size(); i++) {
             low = Math.max(low, 1 - Math.cos(2 * Math.PI * i / nodes.size()));

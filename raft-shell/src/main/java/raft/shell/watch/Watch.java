@@ -111,7 +111,7 @@ public final class Watch {
 
     /**
      * @param session the session whose cluster is shown
-     * @param tree creates the verbs that a line with this first word needs
+     * @param tree takes a line's first word and creates the verbs for that line
      */
     public Watch(Terminal terminal, Session session, Function<String, CommandLine> tree)
             throws InterruptedException {
@@ -131,7 +131,7 @@ public final class Watch {
         // Mute announcements: they would garble the screen, which shows the events anyway.
         Consumer<String> announce = session.announcer();
         session.setAnnounce(line -> {});
-        // The status line reserves the last row. The prompt shows it again.
+        // Hide the status line, which occupies the last row. The prompt restores it later.
         Status.getExistingStatus(terminal).ifPresent(Status::hide);
         Attributes cooked = terminal.enterRawMode();
         SignalHandler interrupt = terminal.handle(Signal.INT, signal -> ended = true);
@@ -335,7 +335,7 @@ public final class Watch {
                     StringWriter said = new StringWriter();
                     PrintWriter out = new PrintWriter(said);
                     int status = new Engine(tree, session, out, out).line(line);
-                    // The title shows the speed.
+                    // Hide the answer of 'speed', because the title shows the speed.
                     List<String> lines =
                             line.startsWith("speed ") && status == 0
                                     ? List.of()

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 final class ScreenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/raft/shell/watch");
 
-    /** Builds a log from one digit per entry, its term: "1112" has four entries. */
+    /** Builds a log from the terms of its entries, one digit each: "1112" has four entries. */
     private static LogWindow log(String node, String terms, long commitIndex) {
         List<LogLine> entries = new ArrayList<>();
         for (int i = 0; i < terms.length(); i++) {

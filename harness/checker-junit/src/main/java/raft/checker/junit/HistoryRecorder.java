@@ -104,7 +104,8 @@ public final class HistoryRecorder {
         synchronized Call begin(String f, Value key, Value argument) {
             long nanos = System.nanoTime();
             while (nanos == lastNanos) {
-                // The clock is too coarse to tell that this call came after the last answer.
+                // Wait until the clock advances, or this call would be sorted before the last
+                // answer.
                 nanos = System.nanoTime();
             }
             Call call = new Call(f, key, argument, nanos);

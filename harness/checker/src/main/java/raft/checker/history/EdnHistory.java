@@ -140,8 +140,8 @@ final class EdnHistory {
     }
 
     /**
-     * Returns the only micro-operation [kind key value] of a transaction, or null if it has
-     * several.
+     * Returns the only micro-operation [kind key value] of a transaction, or null unless it is a
+     * single append, read or write.
      */
     private static @Nullable List<Value> single(Value transaction) {
         return transaction instanceof Value.Seq(List<Value> all)

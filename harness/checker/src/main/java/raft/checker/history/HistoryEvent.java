@@ -53,8 +53,8 @@ public record HistoryEvent(
 
     /**
      * Returns whether this event ends a cas that did not find the expected value. Unlike other
-     * failures, that says something about the state. The error may continue with details, or be
-     * missing, as in Jepsen's histories.
+     * failures, that says something about the state. The error must begin with {@link
+     * #COMPARE_FAILED} or, as in Jepsen's histories, be missing.
      */
     public boolean refusedCas() {
         return type == Type.FAIL

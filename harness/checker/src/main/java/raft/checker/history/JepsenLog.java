@@ -31,8 +31,8 @@ final class JepsenLog {
     private static final Pattern HINT = Pattern.compile("\\s*:hint\\s+-?\\d+\\s*$");
 
     /**
-     * Matches a line that looks like an operation. If {@link #LINE} does not match it too, the line
-     * is an error.
+     * Matches a line that looks like an operation. Such a line is an error unless {@link #LINE}
+     * matches it.
      */
     private static final Pattern MEANT =
             Pattern.compile("jepsen\\.util(?: -|:)\\s+\\S+\\s+:(?:invoke|ok|fail|info)?\\b");

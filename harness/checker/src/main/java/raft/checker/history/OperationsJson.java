@@ -22,8 +22,8 @@ import java.util.function.Consumer;
  *
  * <p>The input may also be {@code {"op": "cas", "expected": 1, "new": 2}}, or have the fields
  * {@code f} and {@code value} of the lab's own format. The output may be just the value, unless
- * that is an object. A cas whose output has {@code "ok": false} did not find the expected value,
- * and such an acquire or release had no effect.
+ * that is an object. A cas whose output has {@code "ok": false} did not find the expected value. An
+ * acquire or release with that output had no effect.
  */
 final class OperationsJson {
     private static final List<String> NUMBERED_KV = List.of("get", "put", "append");
@@ -200,7 +200,8 @@ final class OperationsJson {
     }
 
     private Value answered(int at, List<Value> answer) throws HistoryFormatException {
-        // Go may omit an empty value, but an object with only other names hides its result.
+        // Go may omit an empty value, but an object with only unknown fields may have its result in
+        // one of them.
         if (!answer.isEmpty() && first(answer, "value", "exists", "ok", "unknown") == null) {
             throw in.errorAt(
                     at, "the output is an object without \"value\"; write {\"value\": RESULT}");

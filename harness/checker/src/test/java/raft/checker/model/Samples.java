@@ -123,9 +123,9 @@ public final class Samples {
     }
 
     /**
-     * Returns a valid history with unique values. Operations crash only if they cannot take effect.
-     * Nothing is removed from sets, counters always change by one, and a process that holds a lock
-     * only releases it.
+     * Returns a valid history with unique values. Crashed operations never take effect. Nothing is
+     * removed from sets, counters always change by one, and a process that holds a lock only
+     * releases it.
      */
     public static List<HistoryEvent> valid(
             Model model, SplittableRandom random, int count, int processesMost) {

@@ -51,7 +51,7 @@ public final class Cleaner {
      * Removes what dead processes of this machine left behind. Objects stay if their process is
      * alive, or if that cannot be checked from here.
      *
-     * @return one sentence for each object, removed or not
+     * @return one sentence for each object that it removed or failed to remove
      */
     public static List<String> cleanStale(Engine engine) {
         Owner me = Owner.here("");

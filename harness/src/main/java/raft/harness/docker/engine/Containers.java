@@ -70,7 +70,8 @@ public final class Containers implements AutoCloseable {
 
     /**
      * Makes the data volume writable for everyone if root owns it, because the node may run as any
-     * user. Root owns it if the node's image has no data folder; otherwise the folder's owner does.
+     * user. Root owns the volume if the node's image has no data folder. Otherwise the volume has
+     * the same owner as that folder.
      */
     private static final String DATA_SETUP =
             "if [ -O " + Disks.FILES + " ]; then chmod 1777 " + Disks.FILES + "; fi";
@@ -355,7 +356,7 @@ public final class Containers implements AutoCloseable {
         create.exec();
     }
 
-    /** Returns the memory limit of a node, or the machine's memory if it has none. */
+    /** Returns the memory limit of a node, or the machine's memory if the node has no limit. */
     public long memoryBytes(Pod pod) {
         HostConfig host =
                 engine.commands().inspectContainerCmd(pod.nodeContainer()).exec().getHostConfig();

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * complete log.
  *
  * <p>The engine puts a time stamp before every line. After a node restarts, the stamps show which
- * lines are already in the file. They are not written to the file.
+ * lines are already in the file. The stamps are not written to the file.
  */
 public final class NodeLog {
     private final Engine engine;

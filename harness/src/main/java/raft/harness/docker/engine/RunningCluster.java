@@ -47,7 +47,8 @@ public record RunningCluster(
     }
 
     /**
-     * Whether the process that started the cluster is dead. Then {@code ./raft clean} removes it.
+     * Whether the process that started the cluster is dead. Then {@code ./raft clean} removes the
+     * cluster.
      */
     public boolean isLeftBehind() {
         return holder.equals("dead");

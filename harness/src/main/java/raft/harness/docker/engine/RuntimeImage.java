@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  * program, even if that JDK has no jmods. The result is cached, so only the first run spends 5 to
  * 15 seconds on it.
  *
- * <p>A release of the lab has no jlink. Its own runtime is small and has all these modules, so the
- * nodes get the same one.
+ * <p>A release of the lab has no jlink. Its own runtime is small and has all modules that nodes
+ * need, so the nodes use that runtime.
  */
 enum RuntimeImage {
     /** Runtime of our own node, whose jar has no dependencies. */

@@ -21,13 +21,14 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Changes the clocks of single node processes, from inside the process with libfaketime. The clock
- * of this machine is never changed. Each proof checks that: it compares the machine's wall clock
- * with its monotonic clock, and looks at the clocks of all other nodes.
+ * of this machine is never changed. To check this, each proof compares the machine's wall clock
+ * with its monotonic clock. The proof of an offset also checks the clocks of all other nodes.
  *
  * <p>There are two modes (see {@code docker/faults/run}). In the first, the wall clock is wrong by
  * an offset, which can change while the process runs. In the second, all clocks run at a wrong
  * rate, which is fixed when the process starts. A node's offset is the sum of all its active jumps
- * and strobes. Must be called only in the lane for clocks.
+ * and strobes. Offsets must be changed only in the lane for clocks, and a rate only in its node's
+ * lane.
  */
 final class Clocks {
 

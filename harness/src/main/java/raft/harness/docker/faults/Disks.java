@@ -511,7 +511,7 @@ public final class Disks {
                 });
     }
 
-    /** Heals all disk faults. The process keeps running. */
+    /** Ends all faults that the library injects. The process keeps running. */
     void removeAll() {
         slow.clear();
         full.clear();

@@ -78,7 +78,10 @@ public final class Injector implements AutoCloseable {
     private final Lane requests = new Lane("faults-requests");
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
-    /** Faults that may end any process of a node. If such a node ends, it has not crashed. */
+    /**
+     * Faults that may end a node, even after a restart. The end of such a node does not count as a
+     * crash.
+     */
     private final Set<Danger> dangers = ConcurrentHashMap.newKeySet();
 
     private final List<String> crashes = new CopyOnWriteArrayList<>();
@@ -265,8 +268,8 @@ public final class Injector implements AutoCloseable {
 
     /**
      * Returns the nodes that may end on their own because of this action. Damaged or deleted data
-     * outlasts a restart, so these two dangers never end. {@link NodeProcess} keeps track of the
-     * processes that the lab itself ends.
+     * outlasts a restart, so a node stays in {@link #dangers} after its log was damaged or its data
+     * was deleted. {@link NodeProcess} keeps track of the processes that the lab itself ends.
      */
     private static List<String> mayEnd(FaultAction action) {
         return switch (action) {

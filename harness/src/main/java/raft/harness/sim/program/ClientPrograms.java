@@ -34,10 +34,10 @@ import java.util.function.Consumer;
  * Clients that are programs of the user. They get operations as JSON lines, as a node of {@code
  * --bin} does, and forward them to a store.
  *
- * <p>A program gets one request at a time, so it needs no threads. Its first message says to which
- * node it belongs, and that node's address. The lab starts more programs for a node if all others
- * are busy. The lab handles timeouts. If a program answers too late, the lab ignores the answer and
- * keeps using the program.
+ * <p>A program gets one request at a time, so it needs no threads. The first message that it
+ * receives names its node and that node's address. The lab starts more programs for a node if all
+ * others are busy. The lab handles timeouts. If a program answers too late, the lab ignores the
+ * answer and keeps using the program.
  */
 public final class ClientPrograms implements SystemClients {
     private static final int PROGRAMS_PER_NODE_MAX = 16;
@@ -45,7 +45,7 @@ public final class ClientPrograms implements SystemClients {
     /** A program that is busy with one request for this long is replaced. */
     private static final long STUCK_MILLIS = 10_000;
 
-    /** Pause before a crashed program is restarted, so that it does not fail hundreds of times. */
+    /** Pause before a crashed program is restarted, so that it does not crash in a tight loop. */
     private static final long RESTART_MILLIS = 500;
 
     /** How long the programs may crash while the nodes start, before the lab aborts the run. */
@@ -68,7 +68,10 @@ public final class ClientPrograms implements SystemClients {
     // Everything below is guarded by this.
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
-    /** The node that gets a client's writes after its own node refused one. */
+    /**
+     * Where clients send their writes after a node refused one, by the name of the client's own
+     * node.
+     */
     private final Map<String, Node> writeTo = new HashMap<>();
 
     private final Set<String> remarked = new HashSet<>();

@@ -136,7 +136,7 @@ public final class Course {
         }
     }
 
-    /** Runs a few seeds at the same time. Returns the failure of the lowest seed, or null. */
+    /** Runs the seeds in parallel batches. Returns the failure of the lowest seed, or null. */
     private static @Nullable Failure run(ProgramRuns runs, Chapter chapter, int seedCount) {
         int together = Runtime.getRuntime().availableProcessors();
         for (long first = 1; first <= seedCount; first += together) {

@@ -60,14 +60,14 @@ record Message(String line, String from, String to, JsonNode body) {
                                 tree.get("body")));
             }
         } catch (JacksonException e) {
-            throw new NotAMessageException(line, "no JSON");
+            throw new NotAMessageException(line, "not JSON");
         }
         return messages;
     }
 
     private static String problem(JsonNode tree) {
         return !tree.isObject()
-                ? "no JSON object"
+                ? "not a JSON object"
                 : !tree.path("dest").isString()
                         ? "no \"dest\""
                         : !tree.path("body").isObject() ? "no \"body\"" : "";

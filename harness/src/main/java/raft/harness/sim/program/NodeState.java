@@ -82,7 +82,7 @@ final class NodeState {
         return reports && knowsLog;
     }
 
-    /** Returns whether the node certainly does not have this entry. */
+    /** Returns whether the node is known to lack this entry. */
     boolean lacks(long index, long entryTerm) {
         long has = termAt(index);
         return knowsLog() && (has < 0 ? index > lastIndex() : has != entryTerm);

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Injects and heals faults in a cluster of programs. A process needs time to start or end, so this
- * class checks every 10 ms whether it is done. Link faults are passed to {@link LinkFaults}.
+ * class checks the process every 10 ms. Link faults are passed to {@link LinkFaults}.
  */
 final class ProcessFaults {
     private static final long LOOK_EVERY_NANOS = 10_000_000;

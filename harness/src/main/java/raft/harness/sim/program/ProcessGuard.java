@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * lab's temporary folders.
  */
 final class ProcessGuard {
-    /** The first digits of all marks of this lab. With 8 more digits, a mark is below 2^63. */
+    /** The first digits of all marks of this lab. Each mark adds 8 digits and stays below 2^63. */
     private static final String LAB =
             "5" + ThreadLocalRandom.current().nextLong(1_000_000_000L, 10_000_000_000L);
 

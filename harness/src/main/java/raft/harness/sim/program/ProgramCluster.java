@@ -80,7 +80,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     private final Map<Link, Long> sentCounts = new HashMap<>();
     private final Map<Long, Request> waiting = new TreeMap<>();
 
-    /** The first error of a program. What follows is often only a consequence. */
+    /** The first error of a program. Later errors are often only its consequences. */
     private Judgment broken = Judgment.VALID;
 
     /**
@@ -107,7 +107,10 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     /** The number of the current event, or 0. */
     long happeningNow;
 
-    /** Whether the network loses and duplicates nothing, as after {@link #healAll}. */
+    /**
+     * Set by {@link #healAll}: the network no longer loses, duplicates or slows down messages at
+     * random.
+     */
     private boolean quiet;
 
     ProgramCluster(ProgramSettings settings, Consumer<String> remarks) throws IOException {

@@ -8,7 +8,9 @@ final class ProgramNode {
     final int number;
     final NodeState state;
 
-    /** Number of faults that keep the node down or frozen. */
+    /**
+     * Number of faults that keep the node down; {@link #pauseCount} counts those that freeze it.
+     */
     int killCount;
 
     int pauseCount;

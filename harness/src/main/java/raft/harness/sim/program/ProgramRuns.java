@@ -78,9 +78,7 @@ public final class ProgramRuns {
         return code((node, _) -> memory.node(node.name, () -> apart(node)));
     }
 
-    /**
-     * Creates a process with its own folder, because the process may outlive its cluster's folder.
-     */
+    /** Gives a node's processes their own folder, because they may outlive the cluster's folder. */
     private StepNode apart(ProgramNode node) {
         Path folder = temporaryFolder();
         return new LiveSteps(program, node.name, folder) {

@@ -16,12 +16,12 @@ import java.util.function.Consumer;
 /**
  * A cluster of programs in real time.
  *
- * <p>Each process has a thread that reads its messages and one that writes to it. These threads
- * only fill and empty queues. The thread that calls {@link #poll} makes all decisions.
+ * <p>For each process, one thread reads its output and another writes its input. These threads only
+ * fill and empty queues. The thread that calls {@link #poll} makes all decisions.
  */
 public final class RealTimeCluster extends ProgramCluster {
     /**
-     * Maximum number of messages that the lab has not handled yet. After that, the programs must
+     * Maximum number of messages that the lab has not handled yet. At this limit, the programs must
      * wait.
      */
     private static final int INCOMING_MAX = 20_000;

@@ -339,8 +339,8 @@ class StepCluster extends ProgramCluster implements Steppable {
     }
 
     /**
-     * Checks that the nodes agree, but only in the course, where an exact message helps. In other
-     * runs, the final reads are enough to show that the cluster works again.
+     * In the course, checks that the nodes agree, which gives a more precise error message. In
+     * other runs, the final reads are enough to show that the cluster works again.
      */
     @Override
     public void demandLiveness() {

@@ -2,7 +2,7 @@ package raft.harness.sim.program;
 
 import java.util.List;
 
-/** Runs the processes of a node in virtual time, one after another. */
+/** Runs a node's process in virtual time. After each restart, this is a new process. */
 interface StepNode {
     /**
      * The answer of a process to one line.

@@ -29,7 +29,9 @@ final class StepRules {
     private final RaftRules rules;
     private final @Nullable Chapter chapter;
 
-    /** When each node last heard from its leader, and when it became leader; by number. */
+    /**
+     * When each node last heard from its leader, and when it became leader; indexed by node number.
+     */
     private final long[] heardMillis;
 
     private final long[] leadsSinceMillis;
@@ -164,7 +166,8 @@ final class StepRules {
         if (begins && state.role().equals("leader")) {
             leadsSinceMillis[node.number] = nowMillis;
             int votes = rules.votes(node.name, state.term());
-            // A program that reports no votes is not checked. The course's first leader has none.
+            // A program that reports no votes is not checked. The course's fixed leader is never
+            // elected.
             if (node.name.equals(state.vote()) && votes <= nodes.size() / 2) {
                 rules.broken(
                         "election (§5.2)",
@@ -356,8 +359,9 @@ final class StepRules {
     // ---- The end of a run ----
 
     /**
-     * Checks that the nodes agree after two seconds without faults. A failure here explains more
-     * than "the final reads were not all served".
+     * Checks that, after two seconds without faults, there is a leader and every log reaches the
+     * leader's commit index. A failure here explains more than "the final reads were not all
+     * served".
      */
     void settled() {
         if (!isFrom(Chapter.REPLICATION) || !nodes.stream().allMatch(one -> one.state.reports())) {

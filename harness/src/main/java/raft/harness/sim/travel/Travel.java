@@ -104,8 +104,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     private ArrayDeque<Decision> future;
 
     /**
-     * How many events the waypoint stays behind the current one, and how much further it may fall
-     * behind.
+     * Minimum number of events that the waypoint is behind the current event. The next constant is
+     * how much further it may fall behind.
      */
     private static final long WAYPOINT_EVENTS = 4_000;
 
@@ -123,8 +123,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     private @Nullable Waypoint waypoint;
 
     /**
-     * Everything that the listener received, and between which events. Going back keeps the part
-     * that is still valid.
+     * Everything that the listener received, and between which events. Going back removes the later
+     * items.
      */
     private final List<Told> told = new ArrayList<>();
 
@@ -219,7 +219,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         world.close();
     }
 
-    /** Closes a waypoint as soon as it has reached its event. */
+    /** Closes a waypoint's world as soon as the other thread has finished running it. */
     private static void forget(@Nullable Waypoint near) {
         if (near != null) {
             CompletableFuture<Void> _ = near.world.thenAccept(Steppable::close);
@@ -291,8 +291,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     }
 
     /**
-     * Returns whether a client still waits for an answer. After a change by hand, this can take
-     * longer than in the loaded run. The client then leaves out its next requests.
+     * Returns whether a client still waits for an answer. After a change by hand, an answer can
+     * come later than in the loaded run. The client skips its requests until then.
      */
     private boolean isWaiting(long process) {
         for (Told each : told.reversed()) {
@@ -673,8 +673,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     }
 
     /**
-     * Returns whether {@code told} is already in the past right after event {@code number}.
-     * Decisions that followed that event are not.
+     * Returns whether {@code told} had happened by the end of event {@code number}. Decisions made
+     * right after that event do not count.
      */
     private static boolean isBefore(Told told, long number) {
         return switch (told) {

@@ -246,7 +246,7 @@ final class Ballots {
     /**
      * Checks that a voter keeps its promise to a leader's lease (thesis §6.4.1). Within an election
      * timeout after it heard from a leader, a node must not vote, even if it has seen a higher term
-     * since. The exception is a leader that transfers its leadership.
+     * since. The exception is an election during a leadership transfer.
      */
     private void keepsPromise(
             SimNode voter, LogWrite.HardState state, Message.@Nullable VoteRequest request) {
@@ -300,7 +300,7 @@ final class Ballots {
     /**
      * Checks a node that starts an election.
      *
-     * @param asked whether an operator or a leader that transfers its leadership asked for it
+     * @param asked whether an operator or a leadership transfer requested the election
      */
     void stands(SimNode node, Effect.Transition transition, boolean asked) {
         standsWithoutVote = !mayStand(node, asked);
@@ -334,7 +334,8 @@ final class Ballots {
      * last one.
      *
      * <p>The entry that makes a node a voter can arrive in the same step as the leader's request to
-     * take over. The node reports its election before it passes on the step's writes.
+     * take over. The node reports the start of its election before the step's writes, so the first
+     * check sees the old log.
      */
     void logMayHaveChanged(SimNode node) {
         standsWithoutVote = standsWithoutVote && !mayStand(node, standsOnRequest);

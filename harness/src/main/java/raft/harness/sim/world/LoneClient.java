@@ -177,8 +177,8 @@ final class LoneClient {
     }
 
     /**
-     * Returns whether enough other sessions were used after this one. The store's limit need not be
-     * exact, so half of it is enough.
+     * Returns whether the store may have evicted this session because enough other sessions were
+     * used after it. The store's limit need not be exact, so half the limit is enough.
      */
     private boolean mayBeEvicted() {
         List<Entry> log = world.watch.committed();

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The promises that nodes sent to each other: votes, acknowledged entries and heartbeat replies. A
- * promise counts only in the term in which it was made (Figure 2).
+ * The votes and acknowledgements that nodes sent, and the heartbeat rounds that they received. Each
+ * counts only in its own term (Figure 2).
  */
 final class Promises {
     private final int nodeCount;

@@ -191,8 +191,7 @@ final class Shadow {
     }
 
     /**
-     * The configuration that was compared last. It and its voters stay the same objects until they
-     * change.
+     * The configuration that {@link #goesBy} checked last, so that it can skip an unchanged one.
      */
     private @Nullable Configuration compared;
 

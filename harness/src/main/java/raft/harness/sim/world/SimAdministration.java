@@ -24,8 +24,9 @@ import java.util.function.LongConsumer;
  * Runs the faults that are requests to the cluster, as an operator would send them: membership
  * changes, leadership transfers, snapshots and elections.
  *
- * <p>Each fault checks its effect every {@link #LOOK_NANOS} of virtual time. If there is none yet,
- * it repeats its request to the current leader. After {@link #LOOKS_MAX} checks it gives up.
+ * <p>Each fault checks its effect every {@link #LOOK_NANOS} of virtual time. Until the effect
+ * shows, most faults repeat their request from time to time. A fault gives up after {@link
+ * #LOOKS_MAX} checks.
  */
 final class SimAdministration {
     private static final long LOOK_NANOS = 50_000_000;

@@ -35,7 +35,7 @@ final class SimClients {
     private static final long DELAY_MIN_NANOS = 50_000;
     private static final long DELAY_MAX_NANOS = 300_000;
 
-    /** Share of retried writes that cause a delayed duplicate, in permille. */
+    /** Share of the requests in a session that become delayed duplicates, in permille. */
     private static final int LATE_PERMILLE = 20;
 
     private static final long LATE_MAX_NANOS = 3_000_000_000L;

@@ -688,9 +688,10 @@ public final class SimCluster implements Steppable {
      * Replaces the disk of a member with an empty one, unless too few intact logs would be left.
      * The operators then remove the member.
      *
-     * <p>Does nothing in two cases, which are known limits of the node. A node that does not know
-     * the newest configuration yet would trust the empty disk. And a node with an abandoned
-     * configuration may need this member's vote to elect a leader.
+     * <p>Also does nothing in two cases that our node is known not to handle. First, some node does
+     * not know the newest configuration yet, so it would trust the empty disk. Second, some node
+     * uses a configuration that a later leader dropped, so it may need this member's vote to elect
+     * a leader.
      */
     void losesDisk(SimNode node) {
         long newest = watch.membersIndex();

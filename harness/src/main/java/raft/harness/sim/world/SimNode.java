@@ -55,7 +55,10 @@ import java.util.function.Function;
  * writer of the log, and the thread for snapshots.
  */
 final class SimNode {
-    /** How long a turn takes. Inputs that arrive during a turn wait for the next one. */
+    /**
+     * How long a turn of the event loop takes. Inputs that arrive during a turn wait for the next
+     * one.
+     */
     private static final long TURN_NANOS = 10_000;
 
     private static final long SPIN_NANOS = 1_000_000;
@@ -66,7 +69,7 @@ final class SimNode {
     /** Time between a write and the sync of the log's mark, as in the node's thread. */
     private static final long MARK_NANOS = 100_000_000;
 
-    /** A snapshot may take this many times as long as a write to the log. */
+    /** A slow snapshot may take this many times as long as a normal one. */
     private static final int SNAPSHOT_SLOWNESS_MAX = 60;
 
     private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000;
@@ -151,7 +154,7 @@ final class SimNode {
     private boolean unused;
     private boolean spare;
 
-    /** Messages with lower sequence numbers were for the node before its disk was replaced. */
+    /** Messages with lower sequence numbers were sent before this node's disk was replaced. */
     private long wipedSequence;
 
     /**
@@ -616,7 +619,7 @@ final class SimNode {
      * Cuts the machine's power.
      *
      * @param keptPercent share of the unsynced writes that reached the disk
-     * @return what was lost, or null if the process was down
+     * @return what was lost, or null if the process was already down for another reason
      */
     SimDisk.@Nullable Loss lostPower(int keptPercent) {
         SimDisk.Loss before = loss;
@@ -736,8 +739,8 @@ final class SimNode {
     }
 
     /**
-     * Processes the inputs that arrived during a pause. Some connections are read only in the next
-     * turn, chosen at random. So a deposed leader can see a client's read before the new term.
+     * Processes the inputs that arrived during a pause. Some randomly chosen connections are not
+     * read until the next turn. So a deposed leader can see a client's read before the new term.
      */
     private void wake(Life current) {
         long draw = Keyed.key(world.options.seed(), Purpose.WAKING, number, 0, ++turnCount);
@@ -1112,7 +1115,7 @@ final class SimNode {
             current.peers.send(to, message);
         }
 
-        /** All nodes here run the same code, so this is a bug and not an attack. */
+        /** All nodes here run the same code, so a broken rule is a bug and not an attack. */
         @Override
         public void disconnect(NodeId peer, String brokenRule) {
             throw new IllegalStateException(brokenRule);

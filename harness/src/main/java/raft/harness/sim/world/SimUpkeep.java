@@ -158,8 +158,8 @@ final class SimUpkeep {
     }
 
     /**
-     * Transfers the leadership, and removes the target if it does not take over in time. The
-     * leader's request can then reach a node that is not a voter any more.
+     * Transfers the leadership, and removes the target if it does not take over in time. A late
+     * TimeoutNow can then reach a node that is not a voter any more.
      */
     private void transfer(SimNode leader, SimNode to) {
         leader.ask(

@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 /**
  * Checks the rules that only a simulator can check, after every step. It compares what a node
  * claims with what the simulator knows, for example which writes are durable. {@link RaftRules} has
- * the rules for every Raft, and collects the broken ones. Each rule is named after its section in
- * the Raft paper or the thesis.
+ * the rules for every Raft, and collects the broken ones. Most rule names cite a section of the
+ * Raft paper or the thesis.
  */
 final class Watch {
     /**
@@ -258,8 +258,9 @@ final class Watch {
                     world.census.reached(Sometimes.CONFIGURATION_CUT_OFF);
                 }
                 staysAcknowledged(node, log, from - 1);
-                // A node whose term is older than the commit may truncate the entry for an old
-                // leader. That is safe: the entry was committed without this node's copy.
+                // A node that has not reached the term of the commit may truncate the entry at an
+                // old leader's request. That is safe: the entry was committed without this node's
+                // copy.
                 if (from <= committed.size()
                         && log.term >= committedInTerm.get((int) from - 1)
                         && log.termAt(from) == committed.get((int) from - 1).term()) {

@@ -7,7 +7,7 @@ function theme(name, keep) {
     try {
       localStorage.setItem("raftlab-theme", name);
     } catch (e) {
-      /* a file may have no storage */
+      /* a page opened from a file may have no localStorage */
     }
   readColors();
   redraw();

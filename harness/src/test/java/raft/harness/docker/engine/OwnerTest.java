@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Only objects of dead processes on this machine are stale. In case of doubt, an object stays. */
+/**
+ * A Docker object is stale only if its owner ran on this machine and is dead. In case of doubt, the
+ * object stays.
+ */
 final class OwnerTest {
     private static final Owner ME = Owner.here("r1");
 

@@ -56,7 +56,7 @@ final class CutRulesTest {
         assertThat(CutRules.restoreInput(PEERS, Set.of("n9"), Map.of())).doesNotContain("n9");
     }
 
-    /** Commands that remove rules must never name another chain or its hook. */
+    /** The command that removes our rules must never flush or delete another chain. */
     @Test
     void removalTouchesOnlyOurChain() {
         String command = CutRules.removeCommand("ip6tables");

@@ -46,6 +46,6 @@ class MessageReaderTest {
     void garbageIsQuotedWithoutEscapeSequences() {
         assertThatThrownBy(() -> read("\u001b[31mlog:\u001b[0m\u0007 started\n"))
                 .hasMessageStartingWith(
-                        "printed a line that is not a message (no JSON): log: started;");
+                        "printed a line that is not a message (not JSON): log: started;");
     }
 }

@@ -72,7 +72,7 @@ class ProgramRunsTest {
         ProgramRuns runs = wrong("random.Random(seed)", "random.Random()");
 
         assertThat(runs.difference(runs.scenario(1, 3, 1_000, "register")))
-                // By chance, some nodes pick the same number twice.
+                // Any node may be named: by chance, a node can pick the same number in both runs.
                 .containsPattern("n\\d answered line \\d+ differently the second time: a clock");
     }
 

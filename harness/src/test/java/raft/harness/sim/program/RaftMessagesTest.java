@@ -99,7 +99,10 @@ class RaftMessagesTest {
                                 + " its leader n1 then sent prev_log_term 2 for this index");
     }
 
-    /** The lab itself delivers delayed duplicates. They must not shrink the log that it shows. */
+    /**
+     * The lab itself delivers delayed duplicates. They must not shrink the log that the lab shows
+     * for a node.
+     */
     @Test
     void aDelayedDuplicateIsNamedAsTheCauseOfALostEntry() {
         append(1, 3, 0, 2);

@@ -107,7 +107,8 @@ class RealTimeClusterTest {
             delimiter = '|',
             value = {
                 "crashes_later | n1 ended by itself with exit status 1: KeyError: 'n4'",
-                "prints_garbage | n1 printed a line that is not a message (no JSON): received init",
+                "prints_garbage | n1 printed a line that is not a message (not JSON): received"
+                        + " init",
                 "floods | n1 floods the network",
                 "never_ends_line | n1 printed a line that is not a message (longer than 16 MB)",
                 "closes_stdout | n1 closed its output",

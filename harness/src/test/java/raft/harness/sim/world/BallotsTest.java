@@ -47,7 +47,7 @@ final class BallotsTest {
         node.shadow.memory.write(write);
     }
 
-    /** Node n3 is a candidate with one entry, and its request waits for the disk. */
+    /** Node n3 is a candidate with one entry, and its vote request waits for the disk. */
     private void becomeCandidate() {
         node.operate(new Request.Admin.StartElection());
         assertThat(raft.role()).isEqualTo(RoleName.CANDIDATE);
