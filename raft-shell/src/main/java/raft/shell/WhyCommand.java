@@ -19,6 +19,7 @@ import raft.checker.history.HistoryWriter;
 import raft.checker.model.Models;
 import raft.harness.files.FileTools;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.RaftRules;
 import raft.harness.report.Counterexample;
 import raft.harness.report.Failure;
 import raft.harness.report.OperationsPicture;
@@ -188,7 +189,14 @@ public final class WhyCommand implements Callable<Integer> {
         CommandLine again = Main.commandLine();
         again.setOut(histories.out());
         again.setErr(histories.err());
-        return again.execute(words.subList(1, words.size()).toArray(String[]::new));
+        int status = again.execute(words.subList(1, words.size()).toArray(String[]::new));
+        String requirement = RaftRules.requirement(failure.rule());
+        // The user may have fixed the program since the search.
+        if (status == ExitStatus.VIOLATION && !requirement.isEmpty()) {
+            histories.out().println();
+            say(requirement);
+        }
+        return status;
     }
 
     /** Returns whether the run ended with an error of the lab or with too little evidence. */

@@ -63,11 +63,20 @@ public final class RaftRules {
     private record Held(
             String node, long term, long termBefore, Object content, @Nullable Held next) {}
 
+    /**
+     * @param startCount how often the voter had started when it voted
+     */
+    private record Vote(String candidate, int startCount) {}
+
     /** What a node has reported. */
     private static final class Node {
-        final Map<Long, String> voteOfTerm = new HashMap<>();
+        final Map<Long, Vote> voteOfTerm = new HashMap<>();
         long number;
         long term;
+        int startCount;
+
+        /** The value of {@link #startCount} when the node reported {@link #term}. */
+        int termStartCount;
 
         /** The last reported commit index; 0 after a restart. */
         long commitIndex;
@@ -109,6 +118,28 @@ public final class RaftRules {
         forgetful.add(node);
     }
 
+    /** Explains a rule about terms, votes or durability. Returns "" for other rules. */
+    public static String requirement(String rule) {
+        return switch (rule.replaceFirst(" \\(.*", "")) {
+            case "durability" ->
+                    "A node must save its term, its vote and its log before it answers, and load"
+                            + " them after a restart. Otherwise it can vote twice in a term, and"
+                            + " committed writes can be lost (Raft paper, Figure 2).";
+            case "terms" ->
+                    "A node must adopt every higher term that it sees, and never return to a lower"
+                            + " one, not even after a restart (Raft paper, section 5.1).";
+            case "one vote per term" ->
+                    "A node may vote for only one candidate per term, even if it restarts."
+                            + " Otherwise a term can have two leaders (Raft paper, section 5.2).";
+            case "up-to-date" ->
+                    "A node may vote only for a candidate whose log is at least as up to date as"
+                            + " its own: the higher last term wins, and with equal terms the longer"
+                            + " log. Otherwise committed writes can be lost (Raft paper, section"
+                            + " 5.4.1).";
+            default -> "";
+        };
+    }
+
     /** Describes a vote for a candidate whose log is older than the voter's (§5.4.1). */
     public static String wrongVote(
             String voter, String candidate, long term, LastEntry own, LastEntry other) {
@@ -139,6 +170,7 @@ public final class RaftRules {
                 change.number() <= node.number
                         || (change.topic().equals("role") && change.value().isEmpty());
         if (restarted) {
+            node.startCount++;
             node.commitIndex = 0;
             if (forgetful.contains(name)) {
                 node.term = 0;
@@ -192,9 +224,21 @@ public final class RaftRules {
      */
     private void reaches(String name, Node node, long term) {
         if (term < node.term) {
-            broken("terms (§5.1)", name + " went back from term " + node.term + " to term " + term);
+            broken(
+                    "terms (§5.1)",
+                    name
+                            + " went back from term "
+                            + node.term
+                            + " to term "
+                            + term
+                            + restartSince(node, node.termStartCount));
         }
         node.term = term;
+        node.termStartCount = node.startCount;
+    }
+
+    private static String restartSince(Node node, int startCount) {
+        return node.startCount == startCount ? "" : ", with a restart in between";
     }
 
     /** Checks that a term has only one leader. */
@@ -206,11 +250,18 @@ public final class RaftRules {
     }
 
     private void votes(String name, Node node, long term, String candidate) {
-        String other = node.voteOfTerm.putIfAbsent(term, candidate);
-        if (other != null && !other.equals(candidate)) {
+        Vote other = node.voteOfTerm.putIfAbsent(term, new Vote(candidate, node.startCount));
+        if (other != null && !other.candidate.equals(candidate)) {
             broken(
                     "one vote per term (§5.2)",
-                    name + " voted for " + other + " and for " + candidate + " in term " + term);
+                    name
+                            + " voted for "
+                            + other.candidate
+                            + " and for "
+                            + candidate
+                            + " in term "
+                            + term
+                            + restartSince(node, other.startCount));
         }
     }
 
@@ -218,7 +269,8 @@ public final class RaftRules {
     public int votes(String candidate, long term) {
         return (int)
                 nodes.values().stream()
-                        .filter(node -> candidate.equals(node.voteOfTerm.get(term)))
+                        .map(node -> node.voteOfTerm.get(term))
+                        .filter(vote -> vote != null && vote.candidate.equals(candidate))
                         .count();
     }
 

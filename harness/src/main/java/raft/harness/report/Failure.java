@@ -7,6 +7,7 @@ import raft.checker.history.HistoryIndex;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultWords;
 import raft.harness.judge.Judgment;
+import raft.harness.judge.RaftRules;
 
 import tools.jackson.databind.JsonNode;
 
@@ -62,7 +63,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
                     new Failure(
                             rule,
                             (sentence < 0 ? words : words.substring(sentence + rule.length() + 2))
-                                    + danger(rule),
+                                    + requirement(rule),
                             firstNamed(history.header().nodes(), words),
                             nanos,
                             nanos));
@@ -72,14 +73,13 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
 
     /** Returns whether a reason in results.json describes this failure. */
     boolean covers(String reason) {
-        return (reason + danger(rule)).endsWith(words);
+        return (reason + requirement(rule)).endsWith(words);
     }
 
-    /** Returns why it is dangerous to break a rule, if the rule does not say so. */
-    private static String danger(String rule) {
-        return rule.startsWith("up-to-date")
-                ? ", so committed writes can be lost (Raft paper, section 5.4.1)"
-                : "";
+    /** Returns the text to append to the sentence about a broken rule, or "". */
+    private static String requirement(String rule) {
+        String requirement = RaftRules.requirement(rule);
+        return requirement.isEmpty() ? "" : ". " + requirement;
     }
 
     /** Returns the node that gave the last answer. */

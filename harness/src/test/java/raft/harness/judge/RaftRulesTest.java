@@ -73,7 +73,9 @@ class RaftRulesTest {
         see("n3", "role", 17, "");
         see("n3", "vote", 17, "n2");
 
-        assertBroken("n1 and n2 both led term 5", "n3 voted for n1 and for n2 in term 17");
+        assertBroken(
+                "n1 and n2 both led term 5",
+                "n3 voted for n1 and for n2 in term 17, with a restart in between");
         assertThat(rules.broken()).extracting(Judgment::millis).containsExactly(20L, 50L);
     }
 
@@ -89,6 +91,18 @@ class RaftRulesTest {
                 "n1's commit index went back from 9 to 7",
                 "n1 removed its log from index 7 on, but had committed up to 7",
                 "n1 went back from term 3 to term 2");
+    }
+
+    @Test
+    void aTermThatGoesBackNamesTheRestartBeforeIt() {
+        see("n1", "term", 3, "");
+        see("n1", "role", 0, "");
+        see("n1", "term", 2, "");
+        see("n1", "term", 1, "");
+
+        assertBroken(
+                "n1 went back from term 3 to term 2, with a restart in between",
+                "n1 went back from term 2 to term 1");
     }
 
     @Test
@@ -113,7 +127,8 @@ class RaftRulesTest {
         see("n2", "vote", 7, "n3");
 
         assertBroken(
-                "n1 voted for n2 and for n1 in term 7", "n2 voted for n2 and for n3 in term 7");
+                "n1 voted for n2 and for n1 in term 7",
+                "n2 voted for n2 and for n3 in term 7, with a restart in between");
     }
 
     @Test

@@ -8,6 +8,7 @@ import picocli.CommandLine.Parameters;
 
 import raft.checker.Verdict;
 import raft.harness.cluster.RoleStory;
+import raft.harness.judge.RaftRules;
 import raft.harness.sim.travel.Moment;
 import raft.harness.sim.travel.Story;
 import raft.harness.sim.travel.Travel;
@@ -63,6 +64,11 @@ public final class WhyVerb extends TravelCommand {
 
     private void violation() throws InterruptedException {
         if (cluster().isSimulated() && tellBroken()) {
+            String requirement =
+                    RaftRules.requirement(cluster().travel(Travel::brokenRules).getFirst().rule());
+            if (!requirement.isEmpty() && !isJson()) {
+                say(TextLines.wrap("", requirement, width()));
+            }
             tell(cluster().travel(travel -> Story.ofViolation(travel, count)));
             return;
         }

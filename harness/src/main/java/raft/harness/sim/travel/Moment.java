@@ -15,6 +15,11 @@ public record Moment(long number, Occurrence occurrence, List<Change> changes) {
         changes = List.copyOf(changes);
     }
 
+    /** Returns whether this event started a node that was down. */
+    public boolean restarts(String node) {
+        return changes.contains(new Change(node, "state", "down", "up"));
+    }
+
     /**
      * A change of one visible part of a node's state.
      *

@@ -4,15 +4,19 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultEffect;
+import raft.harness.judge.Judgment;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.Steppable.NodeView;
+import raft.harness.sim.Steppable.Occurrence;
 import raft.harness.sim.Steppable.Sort;
 import raft.harness.sim.travel.Decision.Act;
 import raft.harness.sim.travel.Moment.Change;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -72,6 +76,10 @@ public final class Story {
         Moment last = travel.moment(travel.eventCount());
         if (last != null) {
             lines.addAll(of(travel, last, most));
+            if (!travel.brokenRules().isEmpty()) {
+                lines.addAll(new Story(travel).background(last, travel.brokenRules().getFirst()));
+                lines.sort(Comparator.comparingLong(line -> -line.moment().number()));
+            }
         }
         Moment elected = null;
         long newestTerm = 0;
@@ -100,6 +108,47 @@ public final class Story {
             travel.run(() -> !travel.brokenRules().isEmpty(), untilNanos);
             return ofViolation(travel, most);
         }
+    }
+
+    /**
+     * Returns earlier events that matter for a broken rule, although they did not cause the last
+     * event. For a wrong vote, they show how both logs ended. For a node that forgot its state,
+     * they show when it had that state, and when it went down.
+     */
+    private List<Line> background(Moment last, Judgment broken) {
+        List<Line> lines = new ArrayList<>();
+        for (String node : travel.nodes()) {
+            Occurrence event = last.occurrence();
+            if (broken.rule().startsWith("up-to-date")
+                    && (node.equals(event.node()) || node.equals(event.from()))) {
+                changeBefore(last, node, "last").ifPresent(lines::add);
+            } else if (last.restarts(node) && broken.words().startsWith(node + " ")) {
+                changeBefore(last, node, "state").ifPresent(lines::add);
+                Stream.of("term", "votedFor", "last")
+                        .filter(field -> change(last, node, field).isPresent())
+                        .findFirst()
+                        .flatMap(field -> changeBefore(last, node, field))
+                        .ifPresent(lines::add);
+            }
+        }
+        return lines;
+    }
+
+    /** Describes the last change of a node's field before an event. */
+    private Optional<Line> changeBefore(Moment end, String node, String field) {
+        for (Moment moment : travel.moments().subList(0, (int) end.number() - 1).reversed()) {
+            Optional<Change> change = change(moment, node, field);
+            if (change.isPresent()) {
+                return Optional.of(new Line(moment, words(moment, change.get())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Change> change(Moment moment, String node, String field) {
+        return moment.changes().stream()
+                .filter(change -> change.node().equals(node) && change.field().equals(field))
+                .findFirst();
     }
 
     private static Predicate<Line> isAbout(Moment moment) {
@@ -142,15 +191,20 @@ public final class Story {
     private String words(Moment moment, Change change) {
         String node = change.node();
         String from = moment.occurrence().from();
+        if (moment.restarts(node)) {
+            return state(moment, new Change(node, "state", "down", "up"));
+        }
         return switch (change.field()) {
-            case "state" -> node + " is " + change.after();
+            case "state" -> state(moment, change);
             case "role" -> role(moment, change);
             case "votedFor" -> node + " voted for " + change.after() + " in " + term(moment, node);
             case "term" ->
-                    node
-                            + " moved to term "
-                            + change.after()
-                            + (from == null ? "" : ", like " + from);
+                    moment.occurrence().sort() == Sort.TIMER
+                            ? node + " started the election of term " + change.after()
+                            : node
+                                    + " moved to term "
+                                    + change.after()
+                                    + (from == null ? "" : ", like " + from);
             case "snapshot" -> node + " has a snapshot of all entries up to " + change.after();
             case "last" ->
                     from == null
@@ -158,6 +212,26 @@ public final class Story {
                             : node + " got entries from " + from + ", now up to " + change.after();
             default -> node + " learned that entries up to " + change.after() + " are committed";
         };
+    }
+
+    /** Describes a change of state. One fault can change several nodes in the same way. */
+    private static String state(Moment moment, Change change) {
+        List<String> nodes =
+                moment.changes().stream()
+                        .filter(
+                                other ->
+                                        other.equals(
+                                                new Change(
+                                                        other.node(),
+                                                        "state",
+                                                        change.before(),
+                                                        change.after())))
+                        .map(Change::node)
+                        .toList();
+        return String.join(", ", nodes)
+                + (moment.restarts(change.node())
+                        ? " restarted"
+                        : (nodes.size() == 1 ? " is " : " are ") + change.after());
     }
 
     private String role(Moment moment, Change change) {

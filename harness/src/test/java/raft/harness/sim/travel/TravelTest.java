@@ -258,6 +258,18 @@ final class TravelTest {
     }
 
     @Test
+    void whyNamesAllNodesThatRestarted() {
+        Travel travel = calm(7, 3);
+        var kill = new ActiveFault(1, "kill", new FaultAction.Kill(List.of("n1", "n3")));
+        travel.inject(kill);
+        travel.run(() -> false, 100_000_000);
+        assertThat(why(travel, "n3", "state")).isEqualTo("n1, n3 are down");
+        travel.heal(kill);
+        travel.run(() -> false, 200_000_000);
+        assertThat(why(travel, "n3", "state")).contains("n3").endsWith(" restarted");
+    }
+
+    @Test
     void whyDoesNotCallANewTermAVote() {
         Travel travel = calm(7, 3);
         travel.run(() -> hasLeader(travel), Long.MAX_VALUE);
