@@ -878,7 +878,12 @@ public final class LiveCluster implements AutoCloseable {
                 return;
             }
             for (Moment.Change change : moment.changes()) {
-                if (change.field().equals("role")
+                if (moment.restarts(change.node())) {
+                    // A program keeps its old role until it restarts, but it did not step down.
+                    if (change.field().equals("state")) {
+                        announce.accept(change.node() + " restarted");
+                    }
+                } else if (change.field().equals("role")
                         && !change.after().equals("none")
                         && !change.before().equals("none")) {
                     long term = traveller.world().view(change.node()).term();
