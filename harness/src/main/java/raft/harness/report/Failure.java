@@ -130,11 +130,9 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
                 words.add(
                         String.format(
                                 Locale.ROOT,
-                                "%s was %s from %.3f s to %.3f s: %s.%s",
+                                "%s %s: %s.%s",
                                 fault.kind(),
-                                fault.isProven() ? "active" : "requested, but not proven,",
-                                fault.askedNanos() / 1e9,
-                                fault.endNanos(end) / 1e9,
+                                period(fault, end),
                                 FaultWords.action(fault.action()),
                                 withoutLeader.contains(fault.name())
                                         ? " No leader was known, so it hit a random node."
@@ -142,6 +140,22 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
             }
         }
         return words.isEmpty() ? List.of("No fault was active.") : words;
+    }
+
+    private static String period(FaultSpan fault, long endNanos) {
+        double from = fault.askedNanos() / 1e9;
+        if (fault.status().equals("asked") && fault.healedNanos() < 0) {
+            return String.format(
+                    Locale.ROOT,
+                    "began at %.3f s and was still in progress when the run ended",
+                    from);
+        }
+        return String.format(
+                Locale.ROOT,
+                "was %s from %.3f s to %.3f s",
+                fault.isProven() ? "active" : "requested, but not proven,",
+                from,
+                fault.endNanos(endNanos) / 1e9);
     }
 
     /** Returns the faults that were meant for the leader, but began while no leader was known. */

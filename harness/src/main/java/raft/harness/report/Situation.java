@@ -90,13 +90,13 @@ final class Situation {
             return "";
         }
         if (newest.toNanos <= nanos && !wasReplaced(node, nanos)) {
+            long ago = nanos - newest.toNanos;
             return "No node was the leader. "
                     + newest.node
                     + " had led term "
                     + newest.term
                     + " until "
-                    + duration(nanos - newest.toNanos)
-                    + " earlier.";
+                    + (ago < 1_000_000 ? "that moment." : duration(ago) + " earlier.");
         }
         String since = duration(nanos - newest.fromNanos);
         if (newest.node.equals(node)) {
@@ -156,6 +156,9 @@ final class Situation {
     }
 
     static String duration(long nanos) {
+        if (nanos < 1_000_000) {
+            return "less than 1 ms";
+        }
         return nanos < 1_000_000_000
                 ? Math.round(nanos / 1e6) + " ms"
                 : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);

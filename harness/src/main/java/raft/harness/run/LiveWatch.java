@@ -117,9 +117,9 @@ final class LiveWatch implements AutoCloseable {
             progress.accept("the check during the run fell behind and stopped");
         } else if (live.verdict() instanceof Verdict.Valid) {
             progress.accept(
-                    "checked during the run: nothing wrong in "
+                    "checked during the run: the clients' "
                             + live.judgedCount()
-                            + " operations");
+                            + " operations are linearizable");
         } else if (live.verdict() instanceof Verdict.Unknown unknown) {
             progress.accept("the check during the run gave up: " + unknown.reason());
         }

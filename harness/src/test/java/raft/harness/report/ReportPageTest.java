@@ -165,6 +165,24 @@ final class ReportPageTest {
     }
 
     @Test
+    void faultThatTheViolationInterruptedIsInProgress() throws IOException {
+        history();
+        Path file = folder.resolve("history.jsonl");
+        Files.write(
+                file,
+                Files.readAllLines(file).stream()
+                        .takeWhile(line -> !line.contains("\"ok\",\"f\":\"inject\""))
+                        .toList());
+        Files.writeString(
+                folder.resolve("results.json"),
+                """
+                {"verdict":"violation","brokenRules":[{"rule":"durability","words":"n1 forgot"}]}
+                """);
+        assertThat(page())
+                .contains("was still in progress when the run ended", "must save its term");
+    }
+
+    @Test
     void ruleWithAnAddedWarningIsShownOnce() throws IOException {
         history();
         Files.writeString(

@@ -64,6 +64,8 @@ final class SituationTest {
                         new NodeLane.Role(2_437_000, "follower", 3));
         assertThat(Situation.of(List.of(stepsDown), List.of(), "n3", 2_767_000_000L))
                 .isEqualTo("No node was the leader. n1 had led term 2 until 330 ms earlier.");
+        assertThat(Situation.of(List.of(stepsDown), List.of(), "n1", 2_437_000_000L))
+                .isEqualTo("No node was the leader. n1 had led term 2 until that moment.");
     }
 
     @Test

@@ -59,7 +59,7 @@ class LiveWatchTest {
             written(watch, 1);
         }
         assertThat(said.getFirst())
-                .isEqualTo("checked during the run: nothing wrong in 1 operations");
+                .isEqualTo("checked during the run: the clients' 1 operations are linearizable");
     }
 
     @Test

@@ -216,7 +216,7 @@ public final class LoadCommand extends Verb {
             Scenario scenario = scenario(seed);
             Recorded recorded = isCheckable(scenario) ? Recorded.of(scenario, code) : null;
             if (recorded != null && recorded.isSeenToFail()) {
-                return begin(recorded, code, Long.toString(seed));
+                return begin(scenario, recorded, code, Long.toString(seed));
             }
         }
         sayOrTell("none", "no failure in " + SEEDS_MAX + " seeds");
@@ -225,10 +225,11 @@ public final class LoadCommand extends Verb {
 
     private int recorded(Scenario scenario, String words) throws IOException {
         NodeCode code = code(bug);
-        return begin(Recorded.of(scenario, code), code, words);
+        return begin(scenario, Recorded.of(scenario, code), code, words);
     }
 
-    private int begin(Recorded run, NodeCode code, String words) throws IOException {
+    private int begin(Scenario scenario, Recorded run, NodeCode code, String words)
+            throws IOException {
         LiveCluster up =
                 take(
                         code,
@@ -260,7 +261,11 @@ public final class LoadCommand extends Verb {
         say(
                 TextLines.wrap(
                         "",
-                        loaded(run.options().seed(), run.decisions(), bug)
+                        loaded(
+                                        run.options().seed(),
+                                        run.decisions(),
+                                        scenario.plan().faults().size(),
+                                        bug)
                                 + ", "
                                 + run.eventCount()
                                 + " events in "
@@ -288,7 +293,12 @@ public final class LoadCommand extends Verb {
         return 0;
     }
 
-    private static String loaded(long seed, List<Decision> decisions, @Nullable String bugId) {
+    /**
+     * @param plannedCount number of faults in the run's plan; a run can end before all have begun
+     */
+    private static String loaded(
+            long seed, List<Decision> decisions, int plannedCount, @Nullable String bugId) {
+        long faultCount = decisions.stream().filter(one -> one.act() instanceof Act.Inject).count();
         PlantedBug planted = ClusterCommand.bug(bugId);
         return "loaded seed "
                 + seed
@@ -298,14 +308,19 @@ public final class LoadCommand extends Verb {
                 + ": "
                 + count(decisions, one -> one.act() instanceof Act.Invoke, "operation")
                 + ", "
-                + count(decisions, one -> one.act() instanceof Act.Inject, "fault")
+                + (faultCount < plannedCount
+                        ? faultCount + " of " + count(plannedCount, "planned fault")
+                        : count(faultCount, "fault"))
                 + ", "
                 + count(decisions, Decision::byHand, "change")
                 + " by hand";
     }
 
     private static String count(List<Decision> decisions, Predicate<Decision> sort, String word) {
-        long count = decisions.stream().filter(sort).count();
+        return count(decisions.stream().filter(sort).count(), word);
+    }
+
+    private static String count(long count, String word) {
         return count + " " + word + (count == 1 ? "" : "s");
     }
 
@@ -325,7 +340,7 @@ public final class LoadCommand extends Verb {
                                         && travel.digest() == journey.digest());
         sayOrTell(
                 same ? "same" : "different",
-                loaded(journey.options().seed(), journey.decisions(), bugId)
+                loaded(journey.options().seed(), journey.decisions(), 0, bugId)
                         + "; at #"
                         + journey.eventCount()
                         + (same

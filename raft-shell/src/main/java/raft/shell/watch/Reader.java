@@ -236,6 +236,8 @@ final class Reader {
                                         + "  "
                                         + seconds(travel.nowNanos() / 1e9)
                                         + (up.isLoaded()
+                                                        && travel.nowNanos()
+                                                                <= travel.scriptEndNanos()
                                                 ? " of " + seconds(travel.scriptEndNanos() / 1e9)
                                                 : ""),
                                 speed,

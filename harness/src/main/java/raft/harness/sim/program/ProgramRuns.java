@@ -206,14 +206,18 @@ public final class ProgramRuns {
     /** Describes a scenario in one line. */
     public static String words(Scenario scenario) {
         SimOptions.Network network = scenario.options().network();
+        boolean someAreSlow =
+                network.slowPermille() > 0 && network.slowMaxNanos() > network.maxNanos();
         return String.format(
-                "workload %s, %d nodes, %d faults; messages take up to %.1f ms, some up to %.0f ms;"
+                "workload %s, %d nodes, %d planned faults; messages take up to %.1f ms%s;"
                         + " %.1f %% are lost, %.1f %% arrive twice",
                 scenario.workload(),
                 scenario.options().nodeCount(),
                 scenario.plan().faults().size(),
                 network.maxNanos() / 1e6,
-                (network.slowPermille() > 0 ? network.slowMaxNanos() : network.maxNanos()) / 1e6,
+                someAreSlow
+                        ? String.format(", some up to %.0f ms", network.slowMaxNanos() / 1e6)
+                        : "",
                 network.lossPermille() / 10.0,
                 network.duplicatePermille() / 10.0);
     }

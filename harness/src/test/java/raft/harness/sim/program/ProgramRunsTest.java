@@ -55,6 +55,15 @@ class ProgramRunsTest {
     }
 
     @Test
+    void networkWithoutSlowMessagesMentionsNone() {
+        for (long seed = 1; seed <= 20; seed++) {
+            Scenario scenario = runs(Python.RAFT).scenario(seed, 3, 1_000, "register");
+            assertThat(ProgramRuns.words(scenario).contains("some up to"))
+                    .isEqualTo(scenario.options().network().slowPermille() > 0);
+        }
+    }
+
+    @Test
     void timerFiredEarlyMovesTheClockOfItsProgram() {
         try (var cluster = (Steppable) runs(Python.RAFT).code().start(SimOptions.defaults(1, 1))) {
             Steppable.Occurrence election = cluster.pending().getFirst();
