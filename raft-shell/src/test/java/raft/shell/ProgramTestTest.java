@@ -13,6 +13,7 @@ import raft.harness.sim.Scenario;
 import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.SimOptions;
 import raft.shell.live.Session;
+import raft.shell.repl.Engine;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /** {@code ./raft test --bin}, with the examples of docs/programs.md. */
@@ -36,6 +38,20 @@ final class ProgramTestTest {
             echo '{"src":"'$id'","dest":"c0","body":{"type":"init_ok","in_reply_to":1,"lab":{"steps":true}}}'
             echo '{"src":"'$id'","dest":"lab","body":{"type":"step","wake":1}}'
             read line
+            """;
+
+    /** Becomes leader of term 1 at its first wake-up, and saves nothing. */
+    private static final String FORGETS =
+            """
+            say() { echo '{"src":"n1","dest":"'$1'","body":{'$2'}}'; }
+            read line
+            echo started >&2
+            say c0 '"type":"init_ok","in_reply_to":1,"lab":{"steps":true,"disk":true}'
+            say lab '"type":"step","wake":1,"role":"follower","term":0,"log":{"from":1,"entries":[]}'
+            while read line; do
+              echo leading >&2
+              say lab '"type":"step","role":"leader","term":1'
+            done
             """;
 
     private final StringWriter out = new StringWriter();
@@ -184,6 +200,34 @@ final class ProgramTestTest {
             assertThat(Verbs.engine(session, writer, writer).line(load + "; save")).isZero();
             assertThat(session.cluster().nodes()).hasSize(2);
             assertThat(out.toString()).contains(" --nodes 2");
+        }
+    }
+
+    @Test
+    void shellExplainsAForgottenTermAndShowsStderrUpToTheCurrentEvent() throws IOException {
+        Path program = Files.writeString(folder.resolve("forgets.sh"), FORGETS);
+        List<String> announced = new CopyOnWriteArrayList<>();
+        try (Session session = new Session(folder, announced::add)) {
+            PrintWriter writer = new PrintWriter(out, true);
+            Engine shell = Verbs.engine(session, writer, writer);
+            shell.line("up --nodes 1 --bin 'sh " + program + "'; kill n1");
+            shell.line("start n1");
+            shell.line("why");
+            assertThat(out.toString())
+                    .containsSubsequence(
+                            "was killed, and restarted in term 0",
+                            "must save its term",
+                            "n1 restarted",
+                            "n1 is down",
+                            "of term 1");
+            assertThat(announced)
+                    .contains("n1 restarted")
+                    .noneMatch(line -> line.contains("stepped down"));
+
+            out.getBuffer().setLength(0);
+            shell.line("output n1; goto #0; output n1");
+            assertThat(out.toString())
+                    .isEqualTo("started\nleading\nstarted\nat #0, 0.000 s\nstarted\n");
         }
     }
 

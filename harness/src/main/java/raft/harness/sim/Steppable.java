@@ -105,6 +105,11 @@ public interface Steppable extends SimulatedCluster {
     /** Returns a part of a node's log. If the node is down, this is the durable part. */
     LogWindow log(String node, long fromIndex, int count);
 
+    /** Returns what a program has printed on standard error so far; null for our own node. */
+    default @Nullable String stderr(String node) {
+        return null;
+    }
+
     /**
      * Runs a pending event now instead of later. If it is a timer, the node's clock jumps forward
      * to it.

@@ -33,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Verbs that show the cluster, and {@code wait}. */
@@ -190,8 +191,7 @@ public final class LookCommands {
             requireAtLeast("--count", count, 0);
             String name = node(node);
             if (cluster().isSimulated()) {
-                throw new UsageException(
-                        "simulated nodes write no log file; 'trace' shows what they did");
+                return simulated(name);
             }
             Path file = cluster().folder().resolve("nodes").resolve(name).resolve("node.log");
             if (!Files.exists(file)) {
@@ -199,10 +199,7 @@ public final class LookCommands {
             }
             List<String> lines = Files.readAllLines(file);
             long at = Files.size(file);
-            say(lines.subList(Math.max(0, lines.size() - count), lines.size()));
-            if (follow) {
-                session().showAtOnce();
-            }
+            sayLast(lines);
             try {
                 while (follow) {
                     at = copy(file, at);
@@ -212,6 +209,44 @@ public final class LookCommands {
                 return 0;
             }
             return 0;
+        }
+
+        private void sayLast(List<String> lines) {
+            say(lines.subList(Math.max(0, lines.size() - count), lines.size()));
+            if (follow) {
+                session().showAtOnce();
+            }
+        }
+
+        /** Prints what a program in virtual time has written up to the current event. */
+        private int simulated(String name) throws InterruptedException {
+            String shown = stderr(name);
+            if (shown.isEmpty() && !follow) {
+                throw new UsageException(name + " has not printed anything on stderr yet");
+            }
+            sayLast(shown.lines().toList());
+            try {
+                while (follow) {
+                    Thread.sleep(200);
+                    String all = stderr(name);
+                    out().print(all.substring(shown.length()));
+                    out().flush();
+                    shown = all;
+                }
+            } catch (InterruptedException e) {
+                return 0;
+            }
+            return 0;
+        }
+
+        private String stderr(String name) throws InterruptedException {
+            return cluster()
+                    .travel(travel -> Optional.ofNullable(travel.world().stderr(name)))
+                    .orElseThrow(
+                            () ->
+                                    new UsageException(
+                                            "simulated nodes write no log file; 'trace' shows what"
+                                                    + " they did"));
         }
 
         private long copy(Path file, long from) throws IOException {

@@ -2,6 +2,7 @@ package raft.harness.sim.program;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -138,15 +139,20 @@ final class NodeProcess {
     }
 
     private String lastWords() {
-        try (var file = Files.newByteChannel(log)) {
-            file.position(Math.max(0, file.size() - LOG_TAIL_BYTES));
-            var bytes = java.nio.ByteBuffer.allocate(LOG_TAIL_BYTES);
-            while (bytes.hasRemaining() && file.read(bytes) >= 0) {
-                // Keep reading until the end of the file.
-            }
-            String tail = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
-            List<String> lines = tail.lines().filter(line -> !line.isBlank()).toList();
-            return lines.isEmpty() ? "" : Excerpt.of(cause(lines));
+        List<String> lines =
+                tail(log, 0, log.toFile().length())
+                        .lines()
+                        .filter(line -> !line.isBlank())
+                        .toList();
+        return lines.isEmpty() ? "" : Excerpt.of(cause(lines));
+    }
+
+    /** Returns the text between two offsets of a log: at most its last 64 KiB, or "" on errors. */
+    static String tail(Path log, long from, long to) {
+        long start = Math.max(from, to - LOG_TAIL_BYTES);
+        try (InputStream in = Files.newInputStream(log)) {
+            in.skipNBytes(start);
+            return new String(in.readNBytes((int) (to - start)), StandardCharsets.UTF_8);
         } catch (IOException e) {
             return "";
         }

@@ -15,6 +15,7 @@ import raft.harness.sim.Scenario;
 import raft.harness.sim.SimOptions;
 import raft.harness.sim.SimRun;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -78,10 +79,26 @@ public final class ProgramRuns {
         return code((node, _) -> memory.node(node.name, () -> apart(node)));
     }
 
-    /** Gives a node's processes their own folder, because they may outlive the cluster's folder. */
+    /**
+     * Gives a node's processes their own folder, because they may outlive the cluster's folder.
+     * Each answer includes what they printed on standard error, so that both are remembered.
+     */
     private StepNode apart(ProgramNode node) {
         Path folder = temporaryFolder();
         return new LiveSteps(program, node.name, folder) {
+            private final File log = NodeProcess.log(folder, node.name).toFile();
+            private long readBytes;
+
+            @Override
+            public Answer step(String line) {
+                Answer answer = super.step(line);
+                long size = log.length();
+                String stderr =
+                        size > readBytes ? NodeProcess.tail(log.toPath(), readBytes, size) : "";
+                readBytes = size;
+                return new Answer(answer.messages(), answer.problem(), stderr);
+            }
+
             @Override
             public void close() {
                 super.close();

@@ -42,6 +42,7 @@ class StepCluster extends ProgramCluster implements Steppable {
     private static final class Seat {
         final StepNode steps;
         final ArrayDeque<Event.What> held = new ArrayDeque<>();
+        final StringBuilder stderr = new StringBuilder();
         boolean running;
 
         /** Number of the newest timer. Wake-ups of older timers are ignored. */
@@ -138,6 +139,7 @@ class StepCluster extends ProgramCluster implements Steppable {
     }
 
     private void take(ProgramNode node, StepNode.Answer answer) {
+        seat(node).stderr.append(answer.stderr());
         for (Message message : answer.messages()) {
             digest = Keyed.mix(digest ^ message.line().hashCode());
             if (Init.isAnswer(message)) {
@@ -454,6 +456,11 @@ class StepCluster extends ProgramCluster implements Steppable {
     @Override
     public LogWindow log(String node, long fromIndex, int count) {
         return named(node).state.window(fromIndex, count);
+    }
+
+    @Override
+    public String stderr(String node) {
+        return seat(named(node)).stderr.toString();
     }
 
     // ---- Changes by the user ----

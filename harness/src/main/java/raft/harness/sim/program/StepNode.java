@@ -9,10 +9,15 @@ interface StepNode {
      *
      * @param messages everything that it sent, including the step
      * @param problem why it did not finish its step, or ""
+     * @param stderr what it printed on standard error; only time travel collects this
      */
-    record Answer(List<Message> messages, String problem) {
+    record Answer(List<Message> messages, String problem, String stderr) {
         public Answer {
             messages = List.copyOf(messages);
+        }
+
+        Answer(List<Message> messages, String problem) {
+            this(messages, problem, "");
         }
     }
 
