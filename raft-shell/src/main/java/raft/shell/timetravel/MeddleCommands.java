@@ -81,7 +81,7 @@ public final class MeddleCommands {
             }
             for (Occurrence event : pending.subList(0, Math.min(count, pending.size()))) {
                 say(
-                        fit(
+                        wrap(
                                 String.format(
                                         Locale.ROOT,
                                         "%-8s +%-9s %s",

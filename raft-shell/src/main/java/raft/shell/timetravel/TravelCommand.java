@@ -52,7 +52,7 @@ abstract class TravelCommand extends Verb {
             json(eventObject(moment, moment.occurrence().what()));
             return;
         }
-        say(fit(before + event(moment)));
+        say(wrap(before + event(moment)));
         changes(moment);
     }
 
@@ -131,6 +131,11 @@ abstract class TravelCommand extends Verb {
 
     protected final String fit(String line) {
         return TextLines.fit(line, width());
+    }
+
+    /** Breaks the line of an event, because any field of a message may matter. */
+    protected final List<String> wrap(String line) {
+        return TextLines.wrap("", line, width());
     }
 
     private void changes(Moment moment) {

@@ -299,7 +299,7 @@ final class Reader {
             long way = Math.max(message.timeNanos() - sent, crossing);
             double progress = way == 0 ? 1 : (double) (now - sent) / way;
             if (progress < 1) {
-                String what = brief(message.what().replaceFirst("^\\S+ <- \\S+ ", ""));
+                String what = brief(message.what().replaceFirst("^\\S+ (<-|->) \\S+ ", ""));
                 messages.add(new Message(from, to, what, Math.max(0, progress)));
             }
         }
@@ -356,8 +356,12 @@ final class Reader {
         return String.format(Locale.ROOT, "%.3f s", seconds);
     }
 
-    /** Shortens "AppendEntries[term=4, prev=7/3]" to "AppendEntries t4 prev=7/3". */
+    /**
+     * Shortens "AppendEntries[term=4, prev=7/3]" to "AppendEntries t4 prev=7/3". A JSON message
+     * loses its braces and the word "type".
+     */
     private static String brief(String message) {
-        return message.replaceFirst("\\[term=(\\d+)(?:, )?(.*)]$", " t$1 $2");
+        return message.replaceFirst("\\[term=(\\d+)(?:, )?(.*)]$", " t$1 $2")
+                .replaceFirst("\\{\"type\":\"(\\w+)\",?(.*)}$", "$1 $2");
     }
 }

@@ -290,7 +290,11 @@ final class Screen {
         List<Message> messages = now.messages();
         int rows = end - from - 1;
         int shown = messages.size() > rows ? rows - 1 : messages.size();
-        canvas.put(from, column, paint.strong("messages on their way"));
+        canvas.put(
+                from,
+                column,
+                paint.strong("messages on their way")
+                        + (messages.isEmpty() ? "" : paint.dim("  m: in full")));
         int row = from + 1;
         for (Message message : messages.subList(0, shown)) {
             int at = (int) Math.round(message.progress() * (TRACK - 1));

@@ -63,6 +63,7 @@ public final class Watch {
                     "Simulated clusters:",
                     "  space    stop or continue time; for other clusters, freeze the screen",
                     "  → ←      one event forwards or back",
+                    "  m        show the pending messages in full, of the chosen node or of all",
                     "  + -      faster or slower",
                     "  v        go to the first violation; then w explains it",
                     "",
@@ -77,6 +78,7 @@ public final class Watch {
         HEAL,
         WHY,
         VIOLATION,
+        MESSAGES,
         SPACE,
         FORWARD,
         BACK,
@@ -243,6 +245,7 @@ public final class Watch {
         map.bind(Key.HEAL, "h");
         map.bind(Key.WHY, "w");
         map.bind(Key.VIOLATION, "v");
+        map.bind(Key.MESSAGES, "m");
         map.bind(Key.SPACE, " ");
         map.bind(Key.HELP, "?");
         map.bind(Key.FASTER, "+", "=");
@@ -278,6 +281,7 @@ public final class Watch {
             case HEAL -> run("heal", false);
             case WHY -> run(chosen == null ? "why" : "why " + chosen + ".role", true);
             case VIOLATION -> run("goto violation", false);
+            case MESSAGES -> run(chosen == null ? "pending" : "pending " + chosen, true);
             case SPACE -> pause();
             case FORWARD, BACK -> {
                 // A key that is held down must stop as soon as the user releases it.
@@ -335,11 +339,16 @@ public final class Watch {
                     StringWriter said = new StringWriter();
                     PrintWriter out = new PrintWriter(said);
                     int status = new Engine(tree, session, out, out).line(line);
+                    // The answer has one line, so undo the line breaks of an event.
+                    String text =
+                            line.equals("step")
+                                    ? said.toString().replaceAll("\n  (?! )", " ")
+                                    : said.toString();
                     // Hide the answer of 'speed', because the title shows the speed.
                     List<String> lines =
                             line.startsWith("speed ") && status == 0
                                     ? List.of()
-                                    : said.toString().lines().toList();
+                                    : text.lines().toList();
                     view =
                             whole && lines.size() > 1
                                     ? view.withPanel(lines)
