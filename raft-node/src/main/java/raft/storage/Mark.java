@@ -147,7 +147,9 @@ final class Mark implements Closeable {
         promised = new Promised(hardState, promised.end.max(end));
         write();
         if (decided) {
-            sync();
+            // Do not rely on the second thread: its sync may have begun, but not ended.
+            dirty = false;
+            file.sync(false);
         }
     }
 
