@@ -194,14 +194,14 @@ public final class Wal implements Closeable {
             Loaded loaded = snapshots.newest();
             Snapshot snapshot = loaded == null ? null : loaded.snapshot();
             List<String> names = disk.list().stream().filter(WalFormat::isSegmentName).toList();
-            WalRecovery recovery = new WalRecovery();
+            Promised marked = Mark.read(disk);
+            WalRecovery recovery = new WalRecovery(marked == null ? LogEnd.EMPTY : marked.end());
             for (String name : names) {
                 recovery.segment(name, disk.read(name), name.equals(names.getLast()));
             }
             WalRecovery.Tail tail = recovery.tail(snapshot);
             CorruptLogException damage =
                     snapshots.damage() != null ? snapshots.damage() : recovery.damage();
-            Promised marked = Mark.read(disk);
             if (marked == null && damage != null) {
                 throw damage;
             }
@@ -211,6 +211,9 @@ public final class Wal implements Closeable {
                         tail.offsetBytes(),
                         "end of the log",
                         "damaged, and the file '" + Mark.FILE + "' is damaged or missing too");
+            }
+            if (marked != null && damage == null && recovery.accountsForMark(snapshot)) {
+                marked = new Promised(marked.hardState(), LogEnd.EMPTY);
             }
             Promised promised = recovery.promised().max(marked == null ? Promised.NOTHING : marked);
             return new Found(

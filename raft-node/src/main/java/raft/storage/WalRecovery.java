@@ -56,6 +56,11 @@ final class WalRecovery {
     private final List<String> unusable = new ArrayList<>();
     private Promised promised = Promised.NOTHING;
 
+    /** The entry that the {@link Mark} names. */
+    private final LogEnd marked;
+
+    private boolean markedWasRead;
+
     /**
      * Where the log continues.
      *
@@ -81,6 +86,10 @@ final class WalRecovery {
      * @param lastIndex greatest index of any entry in it, 0 if it has none
      */
     record Sealed(String file, long lastIndex) {}
+
+    WalRecovery(LogEnd marked) {
+        this.marked = marked;
+    }
 
     /**
      * Reads the next segment. The caller must pass the segments in the order of their names.
@@ -183,6 +192,16 @@ final class WalRecovery {
      */
     Promised promised() {
         return promised;
+    }
+
+    /**
+     * Returns whether the entry that the mark names was read, or lies within the snapshot. If an
+     * intact log then ends before the mark, nothing was lost: a leader has replaced that entry by
+     * entries of an earlier term (Figure 8). These count towards a commit only together with an
+     * entry of the leader's own term, which raises the mark again.
+     */
+    boolean accountsForMark(@Nullable Snapshot snapshot) {
+        return markedWasRead || (snapshot != null && snapshot.index() >= marked.index());
     }
 
     /** Returns the segments that cannot be used because of the damage, in order. */
@@ -386,6 +405,7 @@ final class WalRecovery {
                     "term falls from " + lastTerm + " to " + entry.term());
         }
         entries.add(entry);
+        markedWasRead |= entry.index() == marked.index() && entry.term() == marked.term();
         segmentLastIndex = Math.max(segmentLastIndex, entry.index());
     }
 

@@ -62,6 +62,21 @@ final class SnapshotStoreTest {
         return disk.files.keySet().stream().filter(WalFormat::isSegmentName).toList();
     }
 
+    @Test
+    void entryThatASnapshotOfAnEarlierTermReplacedIsNotLost() throws Exception {
+        Wal.Opened opened = open(disk);
+        // Each entry needs its own segment, so the replaced entry is deleted with its file.
+        opened.wal().append(List.of(hardState(3, "n2"), append(entry(1, 3, 3000))));
+        opened.wal().sync();
+        save(opened, 5, 2);
+        opened.wal().append(List.of(hardState(4, "n1"), new LogWrite.StartAfter(5, 2, false)));
+        opened.wal().append(List.of(append(entry(6, 2, 3000))));
+        opened.wal().sync();
+        assertThat(opened.wal().dropUnneeded()).isEqualTo(1);
+
+        assertThat(open(disk).recovered().lostEntries()).isFalse();
+    }
+
     /** Writes four segments with entries 1 to 12 of term 1. */
     private List<LogWrite> fill(Wal wal) throws Exception {
         List<LogWrite> writes = new ArrayList<>(List.of(hardState(1, "n1")));

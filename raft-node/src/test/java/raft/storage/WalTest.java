@@ -56,6 +56,18 @@ final class WalTest {
         assertThat(open(disk).recovered()).isEqualTo(meaning(all));
     }
 
+    /** Figure 8: the leader of term 4 replaces an entry of term 3 by one of term 2. */
+    @Test
+    void entryThatALeaderReplacedByAnOlderOneIsNotLost() throws Exception {
+        Wal wal = open(disk).wal();
+        wal.append(List.of(hardState(3, "n2"), append(entry(1, 1, 0), entry(2, 3, 0))));
+        wal.sync();
+        wal.append(List.of(hardState(4, "n1"), new LogWrite.Truncate(2), append(entry(2, 2, 0))));
+        wal.sync();
+
+        assertThat(open(disk).recovered().lostEntries()).isFalse();
+    }
+
     @Test
     void whatWasNotSyncedIsNotWritten() throws Exception {
         Wal wal = open(disk).wal();

@@ -179,6 +179,15 @@ final class Watch {
                             + entries(node.shadow.durable.base, node.shadow.durable.lastIndex())
                             + " were durable");
         }
+        // A needless repair keeps a healthy node from voting.
+        if (recovered.lostEntries() && !node.shadow.logDamaged && node.shadow.lostUpTo == null) {
+            broken(
+                    "recovery",
+                    node.id
+                            + " believes that it lost entries up to "
+                            + recovered.acknowledged()
+                            + ", but its disk is intact");
+        }
     }
 
     private static String entries(long base, long last) {
