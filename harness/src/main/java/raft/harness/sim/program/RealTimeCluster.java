@@ -204,7 +204,8 @@ public final class RealTimeCluster extends ProgramCluster {
             }
             case Incoming.Garbage(Life _, String problem) -> broken(node + " " + problem);
             case Incoming.Ended(Life life) -> {
-                if (current) {
+                // If a fault is stopping this node, isRunning cleans up after its process.
+                if (current && node.killCount == 0) {
                     lives.set(node.number, null);
                     broken(
                             node
@@ -348,7 +349,7 @@ public final class RealTimeCluster extends ProgramCluster {
 
     /**
      * Returns whether the node has a process. A process that ended after SIGTERM is cleaned up
-     * here, so that its end is not reported as a crash.
+     * here.
      */
     @Override
     boolean isRunning(ProgramNode node) {

@@ -176,6 +176,17 @@ class RealTimeClusterTest {
     }
 
     @Test
+    void aNodeThatTheLabStopsHasNotCrashed() throws Exception {
+        RealTimeCluster cluster = start("store", "n1");
+
+        cluster.inject(new ActiveFault(1, "stop-one", new FaultAction.Stop(List.of("n1"))));
+
+        assertThat(((Completion.FaultChange) next(cluster)).outcome().evidence())
+                .containsExactly("n1 has no process");
+        assertThat(cluster.brokenRules()).isEmpty();
+    }
+
+    @Test
     void aFrozenNodeAnswersLater() throws Exception {
         RealTimeCluster cluster = start("store", "n1");
         ActiveFault pause = new ActiveFault(1, "pause-one", new FaultAction.Pause(List.of("n1")));
