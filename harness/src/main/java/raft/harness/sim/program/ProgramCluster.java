@@ -260,8 +260,12 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
 
     /** Records an error of a program. It ends the run early. */
     final void broken(String sentence) {
+        broken(Judgment.violation(RULE, sentence));
+    }
+
+    private void broken(Judgment violation) {
         if (broken.equals(Judgment.VALID)) {
-            broken = Judgment.violation(RULE, sentence).at(utcMillis());
+            broken = violation.at(utcMillis());
         }
     }
 
@@ -419,9 +423,9 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
 
     private void travel(ProgramNode from, ProgramNode to, Message message) {
         long now = nowNanos();
-        String rule = raftMessages.sent(from, to, message, utcMillis());
-        if (!rule.isEmpty()) {
-            broken(rule);
+        Judgment judgment = raftMessages.sent(from, to, message, utcMillis());
+        if (judgment.isViolation()) {
+            broken(judgment);
         }
         if (from == to) {
             messages.sent(now, message.line(), now);

@@ -2,6 +2,8 @@ package raft.harness.sim.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.judge.Judgment;
+
 import tools.jackson.databind.JsonNode;
 
 import java.util.HashMap;
@@ -68,10 +70,8 @@ final class RaftMessages {
         this.keepsState = keepsState;
     }
 
-    /**
-     * Reads a message between two nodes. Returns a sentence about the rule that it breaks, or "".
-     */
-    String sent(ProgramNode from, ProgramNode to, Message message, long millis) {
+    /** Reads a message between two nodes, and judges whether it breaks a rule. */
+    Judgment sent(ProgramNode from, ProgramNode to, Message message, long millis) {
         JsonNode body = message.body();
         long number = ++messageCount;
         switch (message.type()) {
@@ -86,7 +86,7 @@ final class RaftMessages {
             case "request_vote_res" -> {
                 from.state.sent(body, millis);
                 if (!body.path("vote_granted").asBoolean(false)) {
-                    return "";
+                    return Judgment.VALID;
                 }
                 from.state.votedFor(to.name, millis);
                 return voted(from, to, body.path("term").asLong(0));
@@ -95,24 +95,24 @@ final class RaftMessages {
                 Request request = answered(to, from, body);
                 from.state.sent(body, millis);
                 if (request == null || !body.path("success").isBoolean()) {
-                    return "";
+                    return Judgment.VALID;
                 }
                 if (!body.path("success").asBoolean()) {
                     return rejected(from, to, request, body);
                 }
                 from.state.accepted(to.name, request.body, millis);
                 accepted(from, request, number);
-                return "";
+                return Judgment.VALID;
             }
             default -> {
-                return "";
+                return Judgment.VALID;
             }
         }
         from.state.sent(body, millis);
-        return "";
+        return Judgment.VALID;
     }
 
-    private String voted(ProgramNode voter, ProgramNode candidate, long term) {
+    private Judgment voted(ProgramNode voter, ProgramNode candidate, long term) {
         Vote before = votes.put(voter, new Vote(voter.life, term, candidate));
         boolean twice =
                 before != null
@@ -120,16 +120,17 @@ final class RaftMessages {
                         && before.candidate != candidate
                         && isSame(voter, before.life);
         return twice
-                ? "one vote per term (§5.2): "
-                        + voter
-                        + " voted for "
-                        + before.candidate
-                        + " in term "
-                        + term
-                        + killed(voter, before.life)
-                        + ", and then for "
-                        + candidate
-                : "";
+                ? violation(
+                        "one vote per term (§5.2)",
+                        voter
+                                + " voted for "
+                                + before.candidate
+                                + " in term "
+                                + term
+                                + killed(voter, before.life)
+                                + ", and then for "
+                                + candidate)
+                : Judgment.VALID;
     }
 
     /**
@@ -210,7 +211,7 @@ final class RaftMessages {
      * Checks a follower that rejects entries: it must not have acknowledged the entry at
      * prev_log_index. If the leader names another term for that entry, the leader is wrong.
      */
-    private String rejected(
+    private Judgment rejected(
             ProgramNode follower, ProgramNode leader, Request request, JsonNode answer) {
         Acknowledged known = known(follower);
         long before = request.body.path("prev_log_index").asLong(0);
@@ -221,48 +222,54 @@ final class RaftMessages {
                 || before > known.index
                 // A program with several threads may answer in another order.
                 || request.number < known.number) {
-            return "";
+            return Judgment.VALID;
         }
         long has = follower.state.termAt(before);
         long asked = request.body.path("prev_log_term").asLong(has);
         return has >= 0 && has != asked
-                ? "log matching (§5.3): "
-                        + follower
-                        + " acknowledged an entry of term "
-                        + has
-                        + " at index "
-                        + before
-                        + ", but its leader "
-                        + leader
-                        + " then sent prev_log_term "
-                        + asked
-                        + " for this index"
+                ? violation(
+                        "log matching (§5.3)",
+                        follower
+                                + " acknowledged an entry of term "
+                                + has
+                                + " at index "
+                                + before
+                                + ", but its leader "
+                                + leader
+                                + " then sent prev_log_term "
+                                + asked
+                                + " for this index")
                 : broken(follower, known, "now says that it does not have index " + before);
     }
 
     /** Checks a candidate's log: it must not end before an entry that the node has acknowledged. */
-    private String elected(ProgramNode candidate, JsonNode body) {
+    private Judgment elected(ProgramNode candidate, JsonNode body) {
         Acknowledged known = known(candidate);
         long last = body.path("last_log_index").asLong(Long.MAX_VALUE);
         return known != null && last < known.index
                 ? broken(candidate, known, "now its log ends at index " + last)
-                : "";
+                : Judgment.VALID;
     }
 
-    private static String broken(ProgramNode node, Acknowledged known, String now) {
+    private static Judgment broken(ProgramNode node, Acknowledged known, String now) {
         JsonNode late = known.late;
-        return "acknowledged entries are kept (§5.3): "
-                + node
-                + " had acknowledged index "
-                + known.index
-                + " in term "
-                + known.term
-                + killed(node, known.life)
-                + (late == null
-                        ? ""
-                        : ", then accepted an older append_entries that ends at index "
-                                + lastIndex(late))
-                + ", but "
-                + now;
+        return violation(
+                "acknowledged entries are kept (§5.3)",
+                node
+                        + " had acknowledged index "
+                        + known.index
+                        + " in term "
+                        + known.term
+                        + killed(node, known.life)
+                        + (late == null
+                                ? ""
+                                : ", then accepted an older append_entries that ends at index "
+                                        + lastIndex(late))
+                        + ", but "
+                        + now);
+    }
+
+    private static Judgment violation(String rule, String words) {
+        return Judgment.violation(rule, rule + ": " + words);
     }
 }

@@ -16,7 +16,7 @@ class RaftMessagesTest {
 
     private String say(ProgramNode from, ProgramNode to, String body) {
         var tree = (ObjectNode) Message.JSON.readTree(body.replace('\'', '"'));
-        return messages.sent(from, to, Message.of(from.name, to.name, tree), 0);
+        return messages.sent(from, to, Message.of(from.name, to.name, tree), 0).words();
     }
 
     private void append(int id, int term, int before, int count) {
@@ -171,9 +171,9 @@ class RaftMessagesTest {
         RaftMessages keeping = new RaftMessages(true);
         Message granted =
                 Message.of("n2", "n1", (ObjectNode) Message.JSON.readTree(vote.replace('\'', '"')));
-        assertThat(keeping.sent(follower, leader, granted, 0)).isEmpty();
+        assertThat(keeping.sent(follower, leader, granted, 0).words()).isEmpty();
         follower.life++;
-        assertThat(keeping.sent(follower, other, granted, 0))
+        assertThat(keeping.sent(follower, other, granted, 0).words())
                 .endsWith("n2 voted for n1 in term 3, was killed, and then for n3");
     }
 

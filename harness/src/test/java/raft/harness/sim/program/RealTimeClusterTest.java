@@ -24,6 +24,8 @@ import raft.harness.faults.Link;
 import raft.harness.judge.Judgment;
 import raft.harness.sim.MessageLog;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -184,6 +186,21 @@ class RealTimeClusterTest {
         assertThat(((Completion.FaultChange) next(cluster)).outcome().evidence())
                 .containsExactly("n1 has no process");
         assertThat(cluster.brokenRules()).isEmpty();
+    }
+
+    @Test
+    void aRuleOfRaftThatMessagesBreakKeepsItsName() throws Exception {
+        RealTimeCluster cluster = start("store", "n1", "n2");
+        ProgramNode voter = cluster.named("n1");
+        ObjectNode vote = Message.JSON.createObjectNode().put("type", "request_vote_res");
+        vote.put("term", 3).put("vote_granted", true);
+
+        cluster.sent(voter, Message.of("n1", "n1", vote));
+        cluster.sent(voter, Message.of("n1", "n2", vote));
+
+        assertThat(cluster.brokenRules())
+                .extracting(Judgment::rule)
+                .containsExactly("one vote per term (§5.2)");
     }
 
     @Test
