@@ -80,7 +80,9 @@ public record PlantedBug(String id, String title, String file, String find, Stri
                         .anyMatch(Objects::isNull)) {
             throw new IllegalArgumentException(NEEDS.formatted(path));
         }
-        if (!bug.id.matches("[A-Za-z0-9][A-Za-z0-9_-]*") || bug.file.contains("..")) {
+        if (!bug.id.matches("[A-Za-z0-9][A-Za-z0-9_-]*")
+                || bug.file.contains("..")
+                || new File(bug.file).isAbsolute()) {
             throw new IllegalArgumentException(
                     "the planted bug "
                             + path

@@ -92,13 +92,16 @@ final class PlantedBugTest {
         assertThatThrownBy(() -> PlantedBug.named(file.toString()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("needs id, title, file, find and replace");
-        Files.writeString(
-                file,
-                """
-                {"id": "m", "title": "t", "file": "../../etc/passwd", "find": "a", "replace": "b"}
-                """);
-        assertThatThrownBy(() -> PlantedBug.named(file.toString()))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a file below the node's sources");
+        for (String outside : new String[] {"../../etc/passwd", "/src/raft/core/Raft.java"}) {
+            Files.writeString(
+                    file,
+                    """
+                    {"id": "m", "title": "t", "file": "%s", "find": "a", "replace": "b"}
+                    """
+                            .formatted(outside));
+            assertThatThrownBy(() -> PlantedBug.named(file.toString()))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("a file below the node's sources");
+        }
     }
 }
