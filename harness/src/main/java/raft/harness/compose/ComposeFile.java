@@ -161,6 +161,20 @@ final class ComposeFile {
                             + ", but the lab must own its network; remove this line, for example in"
                             + " a copy of the file");
         }
+        for (String setting : List.of("volumes_from", "pid", "ipc")) {
+            for (String value : texts(service.path(setting))) {
+                if (value.startsWith("container:")) {
+                    throw new IOException(
+                            name
+                                    + " uses "
+                                    + setting
+                                    + ": "
+                                    + value
+                                    + ", but a test must not touch your own containers; remove this"
+                                    + " line, for example in a copy of the file");
+                }
+            }
+        }
         if (service.path("privileged").asBoolean(false)) {
             throw new IOException(
                     name

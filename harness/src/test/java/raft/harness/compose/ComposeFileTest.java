@@ -180,6 +180,10 @@ final class ComposeFileTest {
             delimiter = '|',
             value = {
                 "network_mode: host | db1 uses network_mode: host",
+                "network_mode: container:db | db1 uses network_mode: container:db",
+                "volumes_from: [setup, container:db] | db1 uses volumes_from: container:db",
+                "pid: container:db | db1 uses pid: container:db",
+                "ipc: container:db | db1 uses ipc: container:db",
                 "privileged: true | db1 is privileged",
                 "deploy: {replicas: 3} | db1 has several replicas",
                 "networks: {a: {ipv4_address: 10.0.0.5}} | db1 has the fixed address 10.0.0.5",
