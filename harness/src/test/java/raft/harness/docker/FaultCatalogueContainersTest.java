@@ -262,6 +262,9 @@ final class FaultCatalogueContainersTest {
         if (late != null) {
             assertThat(late.outcome().evidence()).allMatch(words -> words.contains(" 0 arrived"));
             assertProven(cluster.heal(late));
+            // With this delay, some packets arrive within a second, so the proof must wait for all.
+            var shorter = new FaultAction.PacketDelay(List.of(new Link("n1", "n2")), 1_400, 700);
+            assertProven(cluster.heal(Objects.requireNonNull(injectPackets(shorter))));
         }
     }
 

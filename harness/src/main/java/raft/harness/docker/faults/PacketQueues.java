@@ -42,8 +42,14 @@ final class PacketQueues {
     private static final int PROBES_MIN = 50;
     private static final int PROBES_MAX = 2_500;
 
-    /** Longest delay to wait for. If the delay is longer, the proof is that no packet arrives. */
-    private static final int WAIT_MILLIS_MAX = 2_000;
+    /**
+     * Longest delay to wait for, including jitter. If the delay is longer, the proof is that no
+     * packet arrives within {@link #SILENCE_MILLIS}. This limit is far above that time, because
+     * jitter also shortens the delay of some packets.
+     */
+    private static final int WAIT_MILLIS_MAX = 6_000;
+
+    private static final int SILENCE_MILLIS = 1_000;
 
     /** Extra time that a busy machine may need until all packets are counted. */
     private static final int SLACK_MILLIS = 3_000;
@@ -287,7 +293,7 @@ final class PacketQueues {
         }
         return switch (packets) {
             case FaultAction.PacketDelay(var links, int delay, int jitter) ->
-                    delay > WAIT_MILLIS_MAX
+                    delay + jitter > WAIT_MILLIS_MAX
                             ? seen.arrived == 0
                             : seen.arrived > 0
                                     && seen.held() > 0
@@ -391,7 +397,7 @@ final class PacketQueues {
         long deadline =
                 System.nanoTime()
                         + TimeUnit.MILLISECONDS.toNanos(
-                                waits ? heldMillis + SLACK_MILLIS : WAIT_MILLIS_MAX / 2);
+                                waits ? heldMillis + SLACK_MILLIS : SILENCE_MILLIS);
         Map<Link, Long> arrived = arrivals(tool, links);
         while (System.nanoTime() - deadline < 0
                 && !(waits && arrived.values().stream().allMatch(number -> number >= count))) {
