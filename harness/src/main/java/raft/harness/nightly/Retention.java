@@ -11,9 +11,9 @@ import java.util.List;
 /**
  * Deletes data of nightly tests that is no longer needed.
  *
- * <p>Tests that were not valid are always kept completely, and so is the first valid test of each
- * cell. The other valid tests keep only their parameters, plan and results. Old nights keep only
- * their summary and the tests that were not valid.
+ * <p>Canaries and tests that were not valid are always kept completely, and so is the first valid
+ * test of each cell. The other valid tests keep only their parameters, plan and results. Old nights
+ * keep only their summary, the canaries and the tests that were not valid.
  */
 public final class Retention {
     private static final List<String> THIN =
@@ -28,7 +28,7 @@ public final class Retention {
 
     /**
      * Removes the history and logs of a test that has just ended, if it is valid and not the first
-     * valid one of its cell.
+     * valid one of its cell. Canaries stay complete.
      */
     static void afterTest(NightRun run, List<NightRun> all) throws IOException {
         boolean first =
@@ -37,9 +37,14 @@ public final class Retention {
                         .findFirst()
                         .filter(other -> other.equals(run))
                         .isPresent();
-        if (run.isValid() && !first && !run.run().isEmpty()) {
+        if (isExpendable(run) && !first && !run.run().isEmpty()) {
             thin(Path.of(run.run()));
         }
+    }
+
+    /** A valid canary has missed its planted bug, and only its history can show why. */
+    private static boolean isExpendable(NightRun run) {
+        return run.isValid() && !run.isCanary();
     }
 
     private static void thin(Path folder) throws IOException {
@@ -54,7 +59,7 @@ public final class Retention {
     }
 
     /**
-     * Deletes the valid runs of old nights.
+     * Deletes the valid runs of old nights, except canaries.
      *
      * @param root the folder of all runs
      * @param nightsKept number of newest nights that stay unchanged, at least 1
@@ -68,7 +73,7 @@ public final class Retention {
                 Path folder = run.run().isEmpty() ? null : Path.of(run.run());
                 // Delete only runs inside this night's folder, whatever path its progress file
                 // contains.
-                if (run.isValid()
+                if (isExpendable(run)
                         && folder != null
                         && folder.toAbsolutePath()
                                 .normalize()

@@ -2,6 +2,7 @@ package raft.harness.nightly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Element;
@@ -384,6 +385,18 @@ final class NightTest {
         assertThat(folders).allMatch(f -> Files.exists(f.resolve("results.json")));
     }
 
+    @Test
+    void missedCanaryKeepsTheHistoryOfEveryTry() throws Exception {
+        List<NightRun> runs = new ArrayList<>();
+        for (int round = 0; round < NightResults.CANARY_TRIES; round++) {
+            Path folder = Files.createDirectories(root.resolve("run" + round));
+            Path history = Files.writeString(folder.resolve("history.jsonl"), "x");
+            runs.add(test("valid", folder, round, "C6"));
+            Retention.afterTest(runs.getLast(), runs);
+            assertThat(history).exists();
+        }
+    }
+
     /** Creates nine nights of ten tests each. Every fifth test was not valid. */
     @Test
     void oldNightsLoseTheirValidRuns() throws Exception {
@@ -417,6 +430,10 @@ final class NightTest {
     }
 
     private static NightRun test(String verdict, Path folder, int round) {
+        return test(verdict, folder, round, null);
+    }
+
+    private static NightRun test(String verdict, Path folder, int round, @Nullable String bug) {
         return new NightRun(
                 verdict,
                 1,
@@ -429,7 +446,7 @@ final class NightTest {
                 3,
                 round,
                 1,
-                null,
+                bug,
                 1,
                 1,
                 1,
