@@ -21,6 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,9 @@ public final class Administration {
 
     /** Fault ID to the voter that this fault removed. */
     private final Map<Long, String> removed = new TreeMap<>();
+
+    /** IDs of the faults that added a voter. */
+    private final Set<Long> grown = new HashSet<>();
 
     /** Whether the voters may differ from the initial members. */
     private boolean changed;
@@ -250,7 +254,7 @@ public final class Administration {
     }
 
     /** Adds one voter: a spare node, or a member that another fault has removed. */
-    public FaultOutcome grow(String node) {
+    public FaultOutcome grow(long fault, String node) {
         Electorate electorate = settled();
         if (!electorate.isKnown()) {
             return electorate.told.outcome();
@@ -259,11 +263,18 @@ public final class Administration {
         if (before.contains(node)) {
             return Findings.of(Status.SKIPPED, node + " already votes; the voters are " + before);
         }
-        return addVoter(node, before);
+        FaultOutcome outcome = addVoter(node, before);
+        if (outcome.status() != Status.SKIPPED) {
+            grown.add(fault); // Even if the promotion was not seen, it may still happen.
+        }
+        return outcome;
     }
 
-    /** Removes the voter that {@link #grow} added. */
-    public FaultOutcome ungrow(String node) {
+    /** Removes the voter if {@link #grow} added it for this fault. */
+    public FaultOutcome ungrow(long fault, String node) {
+        if (!grown.contains(fault)) {
+            return Findings.of(Status.SKIPPED, node + " was not added by this fault");
+        }
         Electorate electorate = settled();
         if (!electorate.isKnown()) {
             return electorate.told.outcome();
@@ -338,6 +349,7 @@ public final class Administration {
     /** Restores the initial voters. If no leader appears in time, the next call tries again. */
     public void restoreAll() {
         removed.clear();
+        grown.clear();
         if (!changed) {
             return;
         }

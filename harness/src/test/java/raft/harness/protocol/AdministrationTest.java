@@ -10,6 +10,7 @@ import raft.base.Refusal;
 import raft.client.Reply;
 import raft.client.Request;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.protocol.ScriptedNode.Step;
 
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 final class AdministrationTest {
     private static NodeStatus node(String name, String role, long term, String... voters) {
@@ -71,6 +73,29 @@ final class AdministrationTest {
 
     @Test
     void votersThatCouldNotBeRestoredAreRestoredAgain() throws IOException {
+        withLeaderThatRefuses(
+                (administration, leader) -> {
+                    administration.grow(1, "n3");
+                    administration.restoreAll();
+                    leader.received.clear();
+                    administration.restoreAll();
+                    assertThat(leader.received).containsExactly(new Request.Admin.Remove("n2"));
+                });
+    }
+
+    @Test
+    void healingASkippedGrowthRemovesNoVoter() throws IOException {
+        withLeaderThatRefuses(
+                (administration, leader) -> {
+                    assertThat(administration.grow(1, "n2").status()).isEqualTo(Status.SKIPPED);
+                    assertThat(administration.ungrow(1, "n2").status()).isEqualTo(Status.SKIPPED);
+                    assertThat(leader.received).isEmpty();
+                });
+    }
+
+    /** Runs a test in which the spare node n2 is the only voter and refuses all requests. */
+    private static void withLeaderThatRefuses(BiConsumer<Administration, ScriptedNode> test)
+            throws IOException {
         String status =
                 """
                 {"role": "leader", "term": 1, "configuration":
@@ -96,12 +121,12 @@ final class AdministrationTest {
                                 null)) {
             var administration =
                     new Administration(
-                            Map.of("n2", spare.address()), null, Map.of(), List.of("n1"), statuses);
-            administration.ungrow("n2");
-            administration.restoreAll();
-            spare.received.clear();
-            administration.restoreAll();
-            assertThat(spare.received).containsExactly(new Request.Admin.Remove("n2"));
+                            Map.of("n2", spare.address()),
+                            null,
+                            Map.of("n3", "n3:1"),
+                            List.of("n1"),
+                            statuses);
+            test.accept(administration, spare);
         } finally {
             http.stop(0);
         }

@@ -191,7 +191,7 @@ public final class Injector implements AutoCloseable {
             case FaultAction.MemoryLimit(var names, long headroom) ->
                     onEach(names, n -> n.quotas.limitMemory(id, headroom));
             case FaultAction.AddVoter(String name) ->
-                    requests.submit(() -> administration.grow(name));
+                    requests.submit(() -> administration.grow(id, name));
             case FaultAction.RemoveVoter(String name) ->
                     requests.submit(() -> removeVoter(id, name));
             case FaultAction.ReplaceVoter(String name) -> replace(id, name);
@@ -249,7 +249,7 @@ public final class Injector implements AutoCloseable {
                                         : outcome;
                             });
             case FaultAction.AddVoter(String name) ->
-                    requests.submit(() -> administration.ungrow(name));
+                    requests.submit(() -> administration.ungrow(id, name));
             case FaultAction.RemoveVoter(String name) ->
                     requests.submit(
                             () ->
