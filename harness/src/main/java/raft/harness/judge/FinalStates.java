@@ -84,7 +84,11 @@ public final class FinalStates {
 
     /** Describes the comparison in one clause. */
     String words() {
-        if (isComplete() && !judgment().isViolation()) {
+        Judgment judgment = judgment();
+        if (judgment.isViolation()) {
+            return "the members' states differ: " + judgment.words();
+        }
+        if (isComplete()) {
             State any = states.values().iterator().next();
             return String.format(
                     "all %d members hold the same state %s after index %d",

@@ -1023,6 +1023,9 @@ final class TestRunTest {
                 .containsExactly(
                         "n1 and n3 have applied the log up to index 1 and hold different states"
                                 + " (hashes a and b)");
+        assertThat(results.gates())
+                .extracting(Results.GateResult::words)
+                .contains("the members' states differ: " + results.reasons().getFirst());
     }
 
     @Test
