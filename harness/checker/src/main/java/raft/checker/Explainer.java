@@ -574,6 +574,12 @@ final class Explainer {
         return model.pure().test(check.operation(part, operation));
     }
 
+    /** A read can be impure only because of its answer, which a pending read does not have yet. */
+    private boolean pureIfPending(int operation) {
+        HistoryEvent invocation = events.get(part.invocations()[operation]);
+        return pure(operation) || model.pure().test(Preparation.operation(invocation, null, model));
+    }
+
     /**
      * Returns whether all dropped operations may be dropped: they are pure, or no remaining
      * operation needs their value.
@@ -688,7 +694,7 @@ final class Explainer {
             int operation = part.events()[i] >> 1;
             boolean call = (part.events()[i] & 1) == 0;
             // A pending read says nothing, so leave it out.
-            if (!sub.in().get(operation) || (!completed[operation] && pure(operation))) {
+            if (!sub.in().get(operation) || (!completed[operation] && pureIfPending(operation))) {
                 continue;
             }
             if (call) {

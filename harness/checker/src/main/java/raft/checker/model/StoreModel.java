@@ -45,10 +45,7 @@ final class StoreModel {
 
     static final Model MODEL =
             Model.of(NAME, new Content.Nothing(), StoreModel::step)
-                    .withPure(
-                            operation ->
-                                    READS.contains(operation.f())
-                                            || operation.outcome() == Outcome.REFUSED)
+                    .withPure(StoreModel::isPure)
                     .withParts(Operation::key)
                     .withProcesses();
 
@@ -90,7 +87,12 @@ final class StoreModel {
             }
         }
 
-        record Lock(boolean held, long holder, long token) implements Content {
+        /**
+         * @param token the newest fencing token, or its lowest possible value
+         * @param known whether {@code token} is certainly the holder's. An acquire without an
+         *     answer may have received any greater token
+         */
+        record Lock(boolean held, long holder, long token, boolean known) implements Content {
             @Override
             public String toString() {
                 return held ? "a lock held by client " + holder : "a free lock";
@@ -108,11 +110,26 @@ final class StoreModel {
         }
     }
 
+    /** A read that returns a token is not pure: later answers must agree with that token. */
+    private static boolean isPure(Operation operation) {
+        return operation.outcome() == Outcome.REFUSED
+                || (READS.contains(operation.f()) && tokenIn(operation.result()) == null);
+    }
+
+    /** Returns the token of an answer of the form [token, holder], otherwise null. */
+    private static @Nullable Long tokenIn(Value answer) {
+        return answer instanceof Value.Seq(List<Value> pair)
+                        && pair.size() == 2
+                        && pair.getFirst() instanceof Value.Int(long token)
+                ? Long.valueOf(token)
+                : null;
+    }
+
     private static @Nullable Object step(Object state, Operation operation) {
         Content content = (Content) state;
         return switch (operation.f()) {
             case "stale-read", "keys" -> content;
-            case "read", "lease-read" -> reads(content, operation) ? content : null;
+            case "read", "lease-read" -> read(content, operation);
             case "write" ->
                     content instanceof Content.Nothing || content instanceof Content.Single
                             ? new Content.Single(operation.argument())
@@ -130,20 +147,28 @@ final class StoreModel {
         };
     }
 
-    private static boolean reads(Content content, Operation operation) {
+    private static @Nullable Content read(Content content, Operation operation) {
         if (operation.outcome() == Outcome.UNKNOWN) {
-            return true;
+            return content;
         }
         Value result = operation.result();
-        return switch (content) {
-            case Content.Members(Set<Value> values) ->
-                    result instanceof Value.Seq(List<Value> answered)
-                            && answered.size() == values.size()
-                            && values.equals(new HashSet<>(answered));
-            case Content.Lock lock when lock.held() ->
-                    Operation.element(result, 0).equals(Operation.element(answer(content), 0));
-            default -> result.equals(answer(content));
-        };
+        if (content instanceof Content.Lock lock && lock.held()) {
+            Long token = tokenIn(result);
+            return token == null ? null : withToken(lock, token);
+        }
+        boolean fits =
+                content instanceof Content.Members(Set<Value> values)
+                        ? result instanceof Value.Seq(List<Value> answered)
+                                && answered.size() == values.size()
+                                && values.equals(new HashSet<>(answered))
+                        : result.equals(answer(content));
+        return fits ? content : null;
+    }
+
+    /** Returns the held lock after a client has seen its token, or null if that is impossible. */
+    private static @Nullable Content withToken(Content.Lock lock, long token) {
+        boolean fits = lock.known() ? token == lock.token() : token >= lock.token();
+        return fits ? new Content.Lock(true, lock.holder(), token, true) : null;
     }
 
     /**
@@ -157,8 +182,10 @@ final class StoreModel {
             case Content.Elements elements -> new Value.Seq(elements.values());
             case Content.Members(Set<Value> values) -> new Value.Seq(List.copyOf(values));
             case Content.Total(long number) -> Value.of(number);
-            case Content.Lock(boolean held, long holder, long token) ->
-                    held ? Value.of(Value.of(token), Value.of(holder)) : Value.NIL;
+            case Content.Lock lock ->
+                    lock.held()
+                            ? Value.of(Value.of(lock.token()), Value.of(lock.holder()))
+                            : Value.NIL;
         };
     }
 
@@ -241,28 +268,35 @@ final class StoreModel {
     private static @Nullable Content acquire(Content content, Operation operation) {
         Content.Lock lock =
                 switch (content) {
-                    case Content.Nothing() -> new Content.Lock(false, 0, Long.MIN_VALUE);
+                    case Content.Nothing() -> new Content.Lock(false, 0, Long.MIN_VALUE, false);
                     case Content.Lock present -> present;
                     default -> null;
                 };
         if (lock == null) {
             return null;
         }
-        long token = operation.result() instanceof Value.Int(long given) ? given : lock.token() + 1;
-        if (lock.held()) {
-            boolean same =
-                    lock.holder() == operation.process()
-                            && (operation.outcome() == Outcome.UNKNOWN || token == lock.token());
-            return same ? lock : null;
+        if (lock.held() && lock.holder() != operation.process()) {
+            return null;
         }
-        return token > lock.token() ? new Content.Lock(true, operation.process(), token) : null;
+        if (operation.result() instanceof Value.Int(long token)) {
+            if (lock.held()) {
+                return withToken(lock, token);
+            }
+            return token > lock.token()
+                    ? new Content.Lock(true, operation.process(), token, true)
+                    : null;
+        }
+        if (lock.held()) {
+            return operation.outcome() == Outcome.UNKNOWN ? lock : null;
+        }
+        return new Content.Lock(true, operation.process(), lock.token() + 1, false);
     }
 
     private static @Nullable Content release(Content content, Operation operation) {
         return content instanceof Content.Lock lock
                         && lock.held()
                         && lock.holder() == operation.process()
-                ? new Content.Lock(false, 0, lock.token())
+                ? new Content.Lock(false, 0, lock.token(), false)
                 : null;
     }
 }

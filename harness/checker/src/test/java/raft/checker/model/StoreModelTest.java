@@ -97,6 +97,34 @@ final class StoreModelTest {
         assertThat(verdict()).isEqualTo(Verdict.Violation.class);
     }
 
+    /** The last known token is 7. Then an acquire without an answer takes effect. */
+    @ParameterizedTest
+    @CsvSource({
+        "read, 57, 57, 58, true",
+        "acquire, 57, 57, 58, true",
+        "read, 8, 8, 9, true",
+        "read, 7, 7, 58, false",
+        "read, 57, 58, 59, false",
+        "read, 57, 57, 57, false"
+    })
+    void tokenOfAnUnansweredAcquireIsTheFirstOneSeen(
+            String f, long first, long second, long next, boolean valid) {
+        done(0, "acquire", Value.NIL, Value.of(7));
+        done(0, "release", Value.NIL, Value.NIL);
+        add(1, Type.INVOKE, "acquire", Value.NIL, null);
+        add(1, Type.INFO, "acquire", Value.NIL, "timeout");
+        Value owner = Value.of("c1");
+        done(
+                1,
+                f,
+                Value.NIL,
+                f.equals("read") ? Value.of(Value.of(first), owner) : Value.of(first));
+        done(2, "read", Value.NIL, Value.of(Value.of(second), owner));
+        done(1, "release", Value.NIL, Value.NIL);
+        done(2, "acquire", Value.NIL, Value.of(next));
+        assertThat(verdict()).isEqualTo(valid ? Verdict.Valid.class : Verdict.Violation.class);
+    }
+
     @Test
     void historyOfOnlyRegistersUsesTheFasterModel() {
         assertThat(Models.narrowest(Models.STORE, Set.of("read", "write", "cas")))
