@@ -33,6 +33,7 @@ import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
 import raft.shell.history.Histories;
+import raft.shell.history.HistoryCheck;
 import raft.shell.live.Session;
 import raft.shell.repl.LineWords;
 import raft.shell.timetravel.StoryView;
@@ -127,14 +128,16 @@ public final class WhyCommand implements Callable<Integer> {
         Path found = histories.find(name);
         RunFiles files = new RunFiles(Files.isDirectory(found) ? found : found.resolveSibling("-"));
         try (HistoryIndex history = histories.open(name)) {
-            Counterexample why = Counterexample.of(files, history);
+            // The recorded counterexample depends on the recorded model; broken rules do not.
+            Counterexample why = model == null ? Counterexample.of(files, history) : null;
             List<Failure> failures = Failure.of(files, history, why);
             if (failures.isEmpty() && model == null && hasOtherReasons(files)) {
                 return printReasons(files);
             }
-            if (failures.isEmpty()) {
-                switch (judged(history)) {
-                    case Verdict.Valid valid -> {
+            if (failures.isEmpty() || model != null) {
+                boolean ruleIsBroken = !failures.isEmpty();
+                switch (judged(Histories.file(found))) {
+                    case Verdict.Valid valid when !ruleIsBroken -> {
                         return nothing(
                                 Outcome.VALID,
                                 "all "
@@ -142,9 +145,12 @@ public final class WhyCommand implements Callable<Integer> {
                                         + " operations are linearizable, so there is nothing to"
                                         + " explain");
                     }
-                    case Verdict.Unknown unknown -> {
+                    case Verdict.Unknown unknown when !ruleIsBroken -> {
                         return nothing(Outcome.UNKNOWN, unknown.reason());
                     }
+                    case Verdict.Valid ignored -> {}
+                    case Verdict.Unknown unknown ->
+                            histories.err().println("raft: " + unknown.reason());
                     case Verdict.Violation violation -> {
                         why = Counterexample.of(violation.explanation(), history);
                         failures = Failure.of(files, history, why);
@@ -159,7 +165,10 @@ public final class WhyCommand implements Callable<Integer> {
                 printJson(failures, why, context);
             } else {
                 print(failures, why, context);
-                printStory(files);
+                // A repeated run can find only the violations of its recorded model.
+                if (why == null || model == null || model.equals(history.header().model())) {
+                    printStory(files);
+                }
                 printRepeat(files);
             }
             return Outcome.VIOLATION.exitStatus();
@@ -242,19 +251,20 @@ public final class WhyCommand implements Callable<Integer> {
         return verdict.exitStatus();
     }
 
-    private Verdict judged(HistoryIndex history) {
-        String name = model == null ? history.header().model() : model;
-        if (name.isEmpty()) {
-            throw histories.usage(
-                    "the history does not name its model; choose one with --model: "
-                            + String.join(", ", Models.names()));
-        }
+    /** Checks the file itself, because its index leaves out unreadable lines. */
+    private Verdict judged(Path file) {
         try {
-            return Checker.check(
-                    history.toHistory(),
-                    Models.named(name),
-                    new Budget(timeout, Runtime.getRuntime().maxMemory() / 2));
-        } catch (IllegalArgumentException e) {
+            // Opening the index has already printed the warnings.
+            var check =
+                    new HistoryCheck(
+                            file,
+                            file.toString(),
+                            model == null ? null : Models.named(model),
+                            new Budget(timeout, Runtime.getRuntime().maxMemory() / 2),
+                            warning -> {},
+                            Checker.Progress.NONE);
+            return check.run(false).verdict();
+        } catch (IOException | IllegalArgumentException e) {
             throw histories.usage(String.valueOf(e.getMessage()));
         }
     }

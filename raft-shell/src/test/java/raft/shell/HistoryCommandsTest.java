@@ -22,6 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 
 /** {@code ./raft history …} on an imported history that has a violation. */
@@ -55,6 +56,42 @@ final class HistoryCommandsTest {
         JsonNode run = JsonMapper.shared().readTree(out);
         assertThat(run.path("verdict").asString()).isEqualTo("violation");
         assertThat(run.path("operations").asLong()).isPositive();
+    }
+
+    @Test
+    void historyWithoutOperationsIsUnknown() throws IOException {
+        Path empty =
+                Files.write(root.resolve("empty.jsonl"), Files.readAllLines(BAD).subList(0, 1));
+        assertThat(execute("history", "import", empty.toString())).isEqualTo(2);
+        assertThat(out).startsWith("unknown: 0 operations");
+        assertThat(execute("why", "latest")).isEqualTo(2);
+        assertThat(out).contains("contains no operation");
+    }
+
+    @Test
+    void whyRefusesAHistoryWithAnUnreadableLine() throws IOException {
+        String write = "{\"time\":0,\"process\":0,\"type\":\"%s\",\"f\":\"write\",\"value\":1}";
+        Path file =
+                Files.write(
+                        root.resolve("garbled.jsonl"),
+                        List.of(
+                                Files.readAllLines(BAD).getFirst(),
+                                write.formatted("invoke"),
+                                "garbled",
+                                write.formatted("ok")));
+        assertThat(execute("why", file.toString())).as(out).isEqualTo(254);
+        assertThat(err).contains("garbled.jsonl:3").doesNotContain("line 2", "line 4");
+    }
+
+    @Test
+    void whyChecksARecordedViolationAgainWithTheGivenModel() throws IOException {
+        assertThat(execute("why", "latest", "--model", "set")).isEqualTo(254);
+        Files.writeString(
+                root.resolve("latest/results.json"),
+                "{\"verdict\":\"violation\",\"brokenRules\":[{\"rule\":\"vote\",\"words\":\"n1"
+                        + " voted twice\"}]}");
+        assertThat(execute("why", "latest", "--model", "cas-register")).isEqualTo(1);
+        assertThat(out).contains("The operations that matter:", "n1 voted twice");
     }
 
     @Test

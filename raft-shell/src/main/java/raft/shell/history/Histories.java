@@ -142,7 +142,7 @@ public final class Histories implements InSession {
     }
 
     /** Returns the history in a run's folder, or the file itself. */
-    static Path file(Path found) {
+    public static Path file(Path found) {
         return Files.isDirectory(found) ? found.resolve("history.jsonl") : found;
     }
 

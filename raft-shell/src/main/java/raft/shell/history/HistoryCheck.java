@@ -87,15 +87,17 @@ public final class HistoryCheck {
      * @throws IOException if the file cannot be read
      * @throws IllegalArgumentException if the model does not support the operations
      */
-    Result run(boolean linearization) throws IOException {
+    public Result run(boolean linearization) throws IOException {
         Result result = judged(linearization);
-        return result.verdict() instanceof Verdict.Valid(long count) && count == 0
-                ? new Result(
-                        new Verdict.Unknown(0, "the history contains no operation of a client"),
-                        result.model(),
-                        result.seconds(),
-                        List.of())
-                : result;
+        return new Result(
+                unknownIfEmpty(result.verdict()), result.model(), result.seconds(), result.order());
+    }
+
+    /** Returns the verdict to report. A history without operations proves nothing. */
+    static Verdict unknownIfEmpty(Verdict verdict) {
+        return verdict instanceof Verdict.Valid(long count) && count == 0
+                ? new Verdict.Unknown(0, "the history contains no operation of a client")
+                : verdict;
     }
 
     private Result judged(boolean linearization) throws IOException {

@@ -153,10 +153,11 @@ final class ImportCommand implements Callable<Integer> {
     private Results judge(History history, RunFolder folder, String command) {
         long start = System.nanoTime();
         Verdict verdict =
-                Checker.check(
-                        history,
-                        Models.named(history.header().model()),
-                        new Budget(timeout, Runtime.getRuntime().maxMemory() / 2));
+                HistoryCheck.unknownIfEmpty(
+                        Checker.check(
+                                history,
+                                Models.named(history.header().model()),
+                                new Budget(timeout, Runtime.getRuntime().maxMemory() / 2)));
         double seconds = (System.nanoTime() - start) / 1e9;
         HistoryIndex index = HistoryIndex.of(history, List.of());
         Statistics statistics = Statistics.of(index);
