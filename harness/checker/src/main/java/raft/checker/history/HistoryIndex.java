@@ -643,15 +643,16 @@ public final class HistoryIndex implements AutoCloseable {
 
     private synchronized HistoryEvent read(RandomAccessFile in, int number) throws IOException {
         long from = rows.get(number * ROW_LONGS);
-        long to =
-                number + 1 < size
-                        ? rows.get((number + 1) * ROW_LONGS)
-                        : Math.min(in.length(), from + (1 << 20));
-        byte[] bytes = window(in, from, (int) Math.min(to - from, 1 << 24));
-        String line = new String(bytes, StandardCharsets.UTF_8);
-        int end = line.indexOf('\n');
-        return HistoryReader.event(
-                new Cursor("the history", end < 0 ? line : line.substring(0, end), 1), number);
+        // The index has no line lengths, so read more until the line or the file ends.
+        for (int length = 512; ; length *= 2) {
+            byte[] bytes = window(in, from, length);
+            String text = new String(bytes, StandardCharsets.UTF_8);
+            int end = text.indexOf('\n');
+            if (end >= 0 || bytes.length < length) {
+                String line = end < 0 ? text : text.substring(0, end);
+                return HistoryReader.event(new Cursor("the history", line, 1), number);
+            }
+        }
     }
 
     private byte[] windowBytes = new byte[0];
@@ -775,15 +776,6 @@ public final class HistoryIndex implements AutoCloseable {
         return java.util.stream.IntStream.range(0, names.size())
                 .filter(i -> wanted.test(Objects.requireNonNull(names.get(i))))
                 .toArray();
-    }
-
-    /** Reads the whole history into memory, to check or export it. */
-    public History toHistory() {
-        List<HistoryEvent> all = new ArrayList<>(size);
-        for (int i = 0; i < size; i++) {
-            all.add(event(i));
-        }
-        return new History(header, all);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 
 /** Checks that the index finds the same events as reading every line. */
@@ -86,6 +87,21 @@ final class HistoryIndexTest {
         return file;
     }
 
+    private static History whole(HistoryIndex index) {
+        return new History(
+                index.header(), IntStream.range(0, index.size()).mapToObj(index::event).toList());
+    }
+
+    @Test
+    void lastLineMayBeLongerThanOneMebibyte() throws IOException {
+        Value text = Value.of("x".repeat(1 << 20));
+        var last =
+                new HistoryEvent(0, 0, 0, Type.INVOKE, "write", Value.NIL, text, null, null, 0, 0);
+        try (HistoryIndex index = HistoryIndex.open(written(new History(HEADER, List.of(last))))) {
+            assertThat(index.event(0)).isEqualTo(last);
+        }
+    }
+
     @Test
     void everyEventComesBackAlsoFromTheFileBesideTheHistory() throws IOException {
         History history = random(SEED, 8_000);
@@ -95,7 +111,7 @@ final class HistoryIndexTest {
                 assertThat(index.fromFile()).as("seed %d", SEED).isEqualTo(kept);
                 assertThat(index.header()).isEqualTo(HEADER);
                 assertThat(index.warnings()).isEmpty();
-                assertThat(index.toHistory()).isEqualTo(history);
+                assertThat(whole(index)).isEqualTo(history);
                 for (int i = 0; i < index.size(); i++) {
                     HistoryEvent event = history.events().get(i);
                     assertThat(index.timeNanos(i)).isEqualTo(event.timeNanos());
@@ -232,7 +248,7 @@ final class HistoryIndexTest {
         Files.writeString(marked, "\ufeff" + Files.readString(plain));
         for (Path file : List.of(packed, marked)) {
             try (HistoryIndex index = HistoryIndex.open(file)) {
-                assertThat(index.toHistory()).isEqualTo(history);
+                assertThat(whole(index)).isEqualTo(history);
             }
         }
     }
