@@ -78,6 +78,17 @@ public final class WhyVerb extends TravelCommand {
             if (cluster().isSimulated()) {
                 tell(cluster().travel(travel -> Story.ofViolation(travel, count)));
             }
+        } else if (verdict instanceof Verdict.Unknown unknown) {
+            if (isJson()) {
+                json(Map.of("unknown", unknown.reason()));
+            } else {
+                say(
+                        TextLines.wrap(
+                                "",
+                                "the check of the clients' operations ended early: "
+                                        + unknown.reason(),
+                                width()));
+            }
         } else if (isJson()) {
             json(Map.of("violation", false));
         } else {
