@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.harness.cluster.NodeStatus;
 import raft.shell.live.Session;
 import raft.shell.repl.Engine;
 import raft.shell.repl.Repl;
@@ -122,6 +123,29 @@ final class ShellTest {
                 .as("%s", out)
                 .isZero();
         assertThat(afterLast("raft> get")).contains("ok  1  (n2");
+    }
+
+    @Test
+    void logShowsTheNewestEntriesEvenIfANodeLags() throws InterruptedException {
+        assertThat(
+                        script(
+                                "up sim --nodes 3 --seed 7",
+                                "workload register --rate 1000",
+                                "wait 100ms",
+                                "partition n1",
+                                "wait 1s"))
+                .as("%s", out)
+                .isZero();
+        long last =
+                session.cluster().statuses().stream()
+                        .mapToLong(NodeStatus::lastIndex)
+                        .max()
+                        .orElseThrow();
+        assertThat(last).isGreaterThan(300);
+        for (String line : List.of("log", "log leader")) {
+            assertThat(script(line)).isZero();
+            assertThat(afterLast("raft> log")).containsPattern("(?m)^ +" + last + "[ *] ");
+        }
     }
 
     @Test

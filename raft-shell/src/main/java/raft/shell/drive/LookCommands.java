@@ -35,6 +35,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Verbs that show the cluster, and {@code wait}. */
 public final class LookCommands {
@@ -115,13 +116,8 @@ public final class LookCommands {
             }
             List<String> nodes = wanted.isEmpty() ? cluster().nodes() : nodes(wanted);
             List<LogWindow> logs =
-                    cluster()
-                            .logs(
-                                    since != null ? since : newest(),
-                                    since != null ? count : count + 4 * CONTEXT)
-                            .stream()
-                            .filter(log -> nodes.contains(log.node()))
-                            .toList();
+                    (since != null ? cluster().logs(since, count) : newest(nodes))
+                            .stream().filter(log -> nodes.contains(log.node())).toList();
             if (isJson()) {
                 json(logs);
             } else if (wanted.size() == 1) {
@@ -132,7 +128,47 @@ public final class LookCommands {
             return logs.stream().allMatch(log -> log.problem().isEmpty()) ? 0 : 2;
         }
 
-        private long newest() {
+        /**
+         * Reads the entries around the lowest commit index, where logs may begin to differ. If the
+         * newest entries of {@code nodes} are far ahead, it reads them too.
+         */
+        private List<LogWindow> newest(List<String> nodes) throws InterruptedException {
+            int size = count + 4 * CONTEXT;
+            long from = beforeLowestCommit();
+            List<LogWindow> logs = cluster().logs(from, size);
+            long last =
+                    cluster().latest().stream()
+                            .filter(status -> nodes.contains(status.node()))
+                            .mapToLong(NodeStatus::lastIndex)
+                            .max()
+                            .orElse(0);
+            // The statuses may be a little old, so leave room for newer entries.
+            if (last + CONTEXT < from + size) {
+                return logs;
+            }
+            return cluster().logs(last - count + 1, size).stream()
+                    .map(log -> withOlder(log, logs))
+                    .toList();
+        }
+
+        /** Returns {@code log} with the same node's earlier entries from {@code older}. */
+        private static LogWindow withOlder(LogWindow log, List<LogWindow> older) {
+            long first =
+                    log.entries().isEmpty() ? Long.MAX_VALUE : log.entries().getFirst().index();
+            Stream<LogLine> earlier =
+                    older.stream()
+                            .filter(one -> one.node().equals(log.node()))
+                            .flatMap(one -> one.entries().stream())
+                            .filter(entry -> entry.index() < first);
+            return new LogWindow(
+                    log.node(),
+                    log.problem(),
+                    log.firstIndex(),
+                    log.commitIndex(),
+                    Stream.concat(earlier, log.entries().stream()).toList());
+        }
+
+        private long beforeLowestCommit() {
             long commit =
                     cluster().latest().stream()
                             .mapToLong(NodeStatus::commitIndex)

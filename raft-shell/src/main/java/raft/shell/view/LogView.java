@@ -76,7 +76,8 @@ public final class LogView {
             lines.add(line(index, logs, columns, cell, width, index == divergence, paint));
         }
         if (from + most < shown.size()) {
-            lines.add(paint.dim(String.format("%7s  %d more", "…", shown.size() - from - most)));
+            long more = shown.getLast() - shown.get(from + most - 1);
+            lines.add(paint.dim(String.format("%7s  %d more", "…", more)));
         }
         StringBuilder foot = new StringBuilder(String.format("%7s", "commit"));
         for (LogWindow log : logs) {
