@@ -3,6 +3,8 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import picocli.CommandLine;
 
@@ -47,6 +49,14 @@ final class ClientCommandTest {
                         invalid delta 'x'; write a whole number
                         TLS needs all of --tls-cert, --tls-key and --tls-ca
                         """);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"members", "snapshot", "elect"})
+    void extraWordIsRefused(String request) {
+        assertThat(call("--endpoints", "n1=127.0.0.1:1", "--timeout", "1ms", request, "n2"))
+                .isEqualTo(ExitStatus.USAGE);
+        assertThat(err.toString()).startsWith(request + " takes no arguments, but got 'n2'");
     }
 
     @Test

@@ -184,14 +184,14 @@ public final class ClientCommand implements Callable<Integer> {
                                 Bytes.EMPTY,
                                 LIST_KEYS,
                                 Consistency.LINEARIZABLE);
-                case "members" -> new Request.Admin.ReadConfiguration();
+                case "members" -> withoutArguments(new Request.Admin.ReadConfiguration());
                 case "add-learner" -> new Request.Admin.AddLearner(word(1, 3), word(2, 3));
                 case "promote" -> new Request.Admin.Promote(word(1, 2));
                 case "remove" -> new Request.Admin.Remove(word(1, 2));
                 case "transfer" ->
                         new Request.Admin.TransferLeadership(words.size() == 1 ? null : word(1, 2));
-                case "snapshot" -> new Request.Admin.TakeSnapshot();
-                case "elect" -> new Request.Admin.StartElection();
+                case "snapshot" -> withoutArguments(new Request.Admin.TakeSnapshot());
+                case "elect" -> withoutArguments(new Request.Admin.StartElection());
                 default -> throw bad("unknown request '" + words.getFirst() + "'; see --help");
             };
         } catch (NumberFormatException e) {
@@ -199,6 +199,17 @@ public final class ClientCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw bad(String.valueOf(e.getMessage()));
         }
+    }
+
+    private Request withoutArguments(Request request) {
+        if (words.size() > 1) {
+            throw bad(
+                    words.getFirst()
+                            + " takes no arguments, but got '"
+                            + words.get(1)
+                            + "'; see --help");
+        }
+        return request;
     }
 
     private Bytes bytes(int index, int count) {
