@@ -67,6 +67,18 @@ public final class CheckerBench implements Callable<Integer> {
             double crashShare,
             boolean stale,
             double aimSeconds) {
+        History history(int seed, boolean withStaleRead) {
+            return HistoryGenerator.generate(
+                    new HistoryGenerator.Shape(
+                            seed,
+                            operationCount,
+                            concurrency,
+                            1,
+                            valueCount,
+                            crashShare,
+                            withStaleRead ? 0.5 : -1));
+        }
+
         String name() {
             return String.format(
                     Locale.ROOT,
@@ -223,18 +235,9 @@ public final class CheckerBench implements Callable<Integer> {
         double[] seconds = new double[seedCount];
         double[] processor = new double[seedCount];
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        boolean expected = true;
+        boolean decided = true;
         for (int seed = 1; seed <= seedCount; seed++) {
-            History history =
-                    HistoryGenerator.generate(
-                            new HistoryGenerator.Shape(
-                                    seed,
-                                    one.operationCount(),
-                                    one.concurrency(),
-                                    1,
-                                    one.valueCount(),
-                                    one.crashShare(),
-                                    one.stale() ? 0.5 : -1));
+            History history = one.history(seed, one.stale());
             var budget =
                     new Budget(
                             Duration.ofMillis((long) (one.aimSeconds() * (quick ? 1000 : 2000))),
@@ -252,10 +255,11 @@ public final class CheckerBench implements Callable<Integer> {
                             peakBytes,
                             pools.stream().mapToLong(p -> p.getPeakUsage().getUsed()).sum());
             processor[seed - 1] = (threads.getCurrentThreadCpuTime() - processorStart) / 1e9;
-            expected &=
-                    one.stale()
-                            ? verdict instanceof Verdict.Violation
-                            : verdict instanceof Verdict.Valid;
+            if (verdict instanceof Verdict.Unknown) {
+                decided = false;
+            } else if (one.stale() != (verdict instanceof Verdict.Violation)) {
+                throw unexpected(one, seed, history);
+            }
         }
         double median = median(seconds);
         out.printf(
@@ -267,7 +271,7 @@ public final class CheckerBench implements Callable<Integer> {
                 worst,
                 one.aimSeconds(),
                 peakBytes >> 20,
-                expected ? "" : "  NOT DECIDED IN TIME");
+                decided ? "" : "  NOT DECIDED IN TIME");
         out.flush();
         Map<String, Object> figure = new LinkedHashMap<>();
         figure.put("case", one.name());
@@ -276,8 +280,21 @@ public final class CheckerBench implements Callable<Integer> {
         figure.put("worstSeconds", worst);
         figure.put("heapPeakBytes", peakBytes);
         figure.put("aimSeconds", one.aimSeconds());
-        figure.put("decided", expected);
+        figure.put("decided", decided);
         return figure;
+    }
+
+    /** Returns the error for a verdict that contradicts the case. */
+    private RuntimeException unexpected(Case one, int seed, History history) {
+        if (one.stale() && history.equals(one.history(seed, false))) {
+            return new ParameterException(
+                    spec.commandLine(),
+                    "too few operations for a stale read in '"
+                            + one.name()
+                            + "'; raise --operations");
+        }
+        return new IllegalStateException(
+                "the checker gave a wrong verdict for '" + one.name() + "', seed " + seed);
     }
 
     /** Returns the memory pools of the heap. Their peak includes the history and garbage. */
