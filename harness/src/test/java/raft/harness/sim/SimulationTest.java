@@ -43,6 +43,14 @@ final class SimulationTest {
         assertThat(result.operationCount()).isGreaterThan(500);
     }
 
+    /** The leader commits an entry that a follower acknowledged before it lost its disk twice. */
+    @Test
+    void acknowledgementStillCountsAfterTwoLostDisks() throws IOException {
+        Path file = Path.of("src/test/resources/scenarios/seed-61555.json");
+        SimRun.Result result = SimRun.run(ScenarioFile.read(file), NodeCode.right(), null);
+        assertThat(result.judgment().words()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 9})
     void correctNodeBreaksNoRule(long seed) {

@@ -354,7 +354,8 @@ final class SimNode {
     void losesDisk() {
         LogEnd end = new LogEnd(shadow.durable.lastTerm(), shadow.durable.lastIndex());
         lostEverything();
-        shadow.diskLostAt = end;
+        // A leader may still count on what the node acknowledged before an earlier loss.
+        shadow.diskLostAt = shadow.diskLostAt == null ? end : shadow.diskLostAt.max(end);
     }
 
     /** Returns whether the node runs and has applied the configuration of this index. */
