@@ -31,5 +31,8 @@ final class ZooKeeperContainersTest {
         assertThat(results.get("system").asString()).startsWith("zookeeper 3.");
         CommandRun.assertEachFaultIsProven(results);
         assertThat(results.get("leaders").size()).as("leaders seen").isGreaterThan(1);
+        assertThat(Path.of(results.get("run").asString(), "nodes/n1/node.log"))
+                .content()
+                .contains("LOOKING");
     }
 }
