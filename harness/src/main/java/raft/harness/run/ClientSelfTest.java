@@ -5,6 +5,7 @@ import raft.checker.history.Value;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
+import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
@@ -84,6 +85,7 @@ final class ClientSelfTest {
             }
             if (!cluster.impossible().containsKey(FaultKind.PAUSE_ALL)) {
                 test.failedWritesNeverHappen();
+                test.awaitEndOfElections();
             }
             return "";
         } catch (WrongException e) {
@@ -178,6 +180,27 @@ final class ClientSelfTest {
                                 + write.error()
                                 + "), but it happened; after a timeout or a lost connection, the"
                                 + " outcome is unknown");
+            }
+        }
+    }
+
+    /**
+     * The pause may have started an election, and a node can stay in it for seconds after the
+     * others work again. The run's first fault would then hit a cluster that has no node to spare.
+     */
+    private void awaitEndOfElections() throws InterruptedException {
+        long deadlineNanos = cluster.nowNanos() + READY_NANOS;
+        while (statuses().stream().anyMatch(status -> status.role().equals("candidate"))
+                && cluster.nowNanos() < deadlineNanos) {
+            pause();
+        }
+    }
+
+    private List<NodeStatus> statuses() throws InterruptedException {
+        cluster.observe();
+        while (true) {
+            if (cluster.poll(Long.MAX_VALUE) instanceof Completion.Observation observation) {
+                return observation.nodes();
             }
         }
     }

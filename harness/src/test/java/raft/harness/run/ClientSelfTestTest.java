@@ -35,6 +35,13 @@ final class ClientSelfTestTest {
     }
 
     @Test
+    void runBeginsAfterTheLastNodeHasLeftTheElection() throws Exception {
+        cluster.candidatesUntilNanos = 10_000_000_000L;
+        assertThat(wrong()).isEmpty();
+        assertThat(cluster.nowNanos()).isBetween(10_000_000_000L, 11_000_000_000L);
+    }
+
+    @Test
     void aTimeoutMustBeReportedAsUnknown() throws Exception {
         // The store executes the write, but the client gave up and reports a failure.
         cluster.answer =

@@ -62,6 +62,10 @@ final class FakeCluster implements Cluster {
 
     List<String> crashes = List.of();
     Function<ActiveFault, FaultOutcome> onHeal = fault -> PROVEN;
+
+    /** Until this time, all nodes but the leader report that they are candidates. */
+    long candidatesUntilNanos;
+
     boolean healedAll;
     boolean closed;
     long term = 1;
@@ -174,7 +178,9 @@ final class FakeCluster implements Cluster {
                     new NodeStatus(
                             node,
                             true,
-                            node.equals(leads) ? "leader" : "follower",
+                            node.equals(leads)
+                                    ? "leader"
+                                    : nowNanos < candidatesUntilNanos ? "candidate" : "follower",
                             term,
                             leads,
                             1,
