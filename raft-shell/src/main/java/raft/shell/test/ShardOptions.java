@@ -103,7 +103,7 @@ final class ShardOptions {
     @Option(
             names = "--print-results",
             description =
-                    "for jobs in Kubernetes: print the results into the job's log, which --merge"
+                    "for shards of --on: print the results into the job's log, which --merge"
                             + " can read, and always exit with 0")
     private boolean printResults;
 
