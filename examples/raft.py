@@ -2,7 +2,7 @@
 """A small Raft that stores registers: ./raft test --bin examples/raft.py
 
 It speaks Maelstrom's protocol: one JSON message per line on stdin and stdout.
-If the lab offers its extension, the node lives in virtual time and keeps its
+If the lab offers its protocol extension, the node runs in virtual time and keeps its
 state on disk. Otherwise it uses the clock and forgets everything when it ends.
 docs/programs.md explains both.
 """
@@ -12,7 +12,7 @@ HEARTBEAT, ELECTION = 50, 300  # milliseconds
 
 
 class Raft:
-    """All decisions. Time and messages come in, messages go out; nothing else has an effect."""
+    """Makes all decisions. Time and messages come in, messages go out; nothing else has an effect."""
 
     def __init__(self, me, nodes, seed, disk):
         self.me, self.others = me, [node for node in nodes if node != me]

@@ -1,8 +1,8 @@
 // Command etcd-raft is one node of a key-value store on etcd's Raft library, which it uses unmodified.
 //
 // It speaks Maelstrom's protocol (JSON lines) and serves the workload lin-kv; reads go through the log.
-// If the lab offers its extension, the node takes the time, random numbers and a disk folder from the
-// lab, and reports its state after each line. Otherwise it runs in real time and in memory only.
+// If the lab offers its protocol extension (docs/programs.md), the node takes the time, a random seed and a disk
+// folder from the lab, and reports its state after each line. Otherwise it runs in real time and in memory only.
 package main
 
 import (
@@ -280,7 +280,7 @@ func (n *node) report() {
 var roles = map[raft.StateType]string{raft.StateFollower: "follower", raft.StateLeader: "leader",
 	raft.StateCandidate: "candidate", raft.StatePreCandidate: "candidate"}
 
-// answer replies to a client unless another node received the request.
+// answer replies to a client if this node received the request and has not answered it yet.
 func (n *node) answer(r request, answer fields) {
 	if n.waiting[r.id()] {
 		delete(n.waiting, r.id())

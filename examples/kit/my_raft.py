@@ -7,7 +7,7 @@ import json, random, sys
 
 
 class Node:
-    """All decisions. Time and messages come in, messages go out; nothing else has an effect."""
+    """Makes all decisions. Time and messages come in, messages go out; nothing else has an effect."""
 
     def __init__(self, me, nodes, seed, disk):
         self.me, self.others = me, [node for node in nodes if node != me]

@@ -72,7 +72,7 @@ final class Member implements Store, StateMachine {
                 channel.connect("lab");
                 return handle;
             } catch (SecurityException e) {
-                // The others have not noticed yet that this member was away. The channel has closed
+                // The others still list this member from before its restart. The channel has closed
                 // its log, so the next try needs a new channel, which applies the log again.
                 channel.close();
                 values.clear();

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Keeps its data in Maelstrom's service lin-kv."""
+"""Sends a read to Maelstrom's service lin-kv for each request after init."""
 
 import json
 

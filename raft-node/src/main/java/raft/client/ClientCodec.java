@@ -8,10 +8,10 @@ import java.nio.ByteBuffer;
 /**
  * Encodes and decodes version 1 of the client protocol, described in raft-node/PROTOCOL.md.
  *
- * <p>Encoders return a whole frame, length included, ready to be read. Decoders take a frame as
- * {@link FrameBuffer#next} returns it. For any input, a decoder returns a value or throws {@link
- * ProtocolException}, and allocates no more than a small multiple of the frame's size. All integers
- * are big-endian.
+ * <p>A {@link ByteBuffer} from an encoder holds a whole frame, length included, ready to be read.
+ * Decoders of frames take them as {@link FrameBuffer#next} returns them. For any input, a decoder
+ * returns a value or throws {@link ProtocolException}, and allocates no more than a small multiple
+ * of the frame's size. All integers are big-endian.
  */
 public final class ClientCodec {
     /** The protocol version of this codec. */

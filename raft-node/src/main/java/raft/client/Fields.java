@@ -18,7 +18,7 @@ final class Fields {
     /**
      * Starts at the buffer's position.
      *
-     * @param requestId for exceptions; 0 means the connection
+     * @param requestId id that exceptions carry; 0 if an error concerns the whole connection
      */
     Fields(ByteBuffer in, long requestId) {
         this.in = in;

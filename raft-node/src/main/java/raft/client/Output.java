@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /**
  * Writes the fields of a frame in two passes: the first counts the bytes, the second fills a buffer
- * of exactly that size. So each layout is defined only once, and nothing is copied.
+ * of exactly that size. So each layout is defined only once, and the buffer never has to grow.
  */
 final class Output {
     private static final int LENGTH_BYTES = 4;

@@ -8,7 +8,7 @@ import java.io.IOException;
  * The other side violated the protocol. The message is one sentence that says how.
  *
  * <p>A server answers with a refusal that carries {@link #requestId} and {@link #reason}. If the id
- * is 0, the server cannot find the next frame, so it closes the connection after the answer.
+ * is 0, the error concerns the whole connection, and the server closes it after the answer.
  */
 public final class ProtocolException extends IOException {
     private static final long serialVersionUID = 1;

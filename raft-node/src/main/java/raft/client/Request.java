@@ -10,8 +10,8 @@ import raft.base.Refusal;
  * InSession}), a session ({@link Session}) or the cluster ({@link Admin}).
  *
  * <p>A key holds one type: a value, a list, a counter, a set, a queue or a lock. The first write
- * decides the type, and only {@link Delete} resets it. A write for another type is refused as
- * {@link Refusal#WRONG_TYPE}.
+ * decides the type, until {@link Delete} (or {@link Release}, for a lock) removes the key. A write
+ * for another type is refused as {@link Refusal#WRONG_TYPE}.
  *
  * <p>Constructors throw IllegalArgumentException for sizes outside {@link Limits}, so every request
  * that was constructed can be sent.

@@ -91,7 +91,7 @@ public final class SessionClient implements AutoCloseable {
                 return registered;
             }
             // No other write is open, so lowestOpen is this write's own number. If an earlier write
-            // with unknown outcome still arrives, the store does not run it.
+            // with unknown outcome arrives after this one, the store does not run it.
             long sequence = ++lastSequence;
             attempts.request = new Request.InSession(session, sequence, sequence, write);
             Reply reply = attempts.untilCertain(true);

@@ -29,7 +29,8 @@ public record Configuration(List<Member> members) {
     static final int MEMBER_COUNT_MAX = 1024;
 
     /**
-     * @param address where other members reach the node, in the driver's format; may be empty
+     * @param address where other members reach the node, which the algorithm does not interpret;
+     *     may be empty
      * @param addedIndex log index of the entry that added the member; 0 for initial members
      */
     public record Member(NodeId id, String address, boolean voter, long addedIndex) {

@@ -88,8 +88,9 @@ final class Durability {
      * Notes that everything up to {@code ticket} is durable.
      *
      * <p>A write makes the log durable up to the entry that was last when the write was issued, but
-     * not beyond any later truncation. Terms cannot decide this: an entry that was replaced and
-     * then restored has its old term again, while its truncation is still on the way to the disk.
+     * not beyond any later truncation. Comparing the entry's term would not be enough: an entry
+     * that was replaced and then restored has its old term again, while its truncation is still on
+     * the way to the disk.
      */
     void persisted(long ticket, long nowNanos) {
         silentSinceNanos = nowNanos;

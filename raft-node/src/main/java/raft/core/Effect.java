@@ -7,7 +7,7 @@ import raft.base.Refusal;
 
 import java.util.List;
 
-/** What the driver must do, in the order given. */
+/** What the driver (the caller of {@link Raft#step}) must do, in the order given. */
 public sealed interface Effect {
     /**
      * Write and fsync, then answer {@link Event.Persisted} with this ticket or a later one. Tickets

@@ -29,8 +29,8 @@ final class Elections {
      * Returns whether this node may start an election.
      *
      * <p>Learners may not, nor may nodes that have not been added yet or whose removal is
-     * committed. A node whose removal may be uncommitted still may: without its election, the entry
-     * that removes it might never be committed (thesis §4.2.2, Figure 4.6).
+     * committed. A removed node may start one until it knows that its removal is committed.
+     * Otherwise the entry that removes it might never be committed (thesis §4.2.2, Figure 4.6).
      */
     boolean mayStartElection() {
         if (state.repair.isRunning()) {
@@ -100,7 +100,8 @@ final class Elections {
      * Returns whether a leader's lease may still depend on this node (thesis §6.4.1).
      *
      * <p>A follower that sees a higher term forgets its leader. But the old leader may serve reads
-     * until its lease ends, so this node's promise lasts for a whole election timeout.
+     * until its lease ends, so this node refuses to vote for a whole election timeout after it last
+     * heard from that leader.
      */
     private boolean leaseMayHold() {
         return config.leaseDriftPercent() != RaftConfig.NO_LEASE && leaderWasHeardLately();
@@ -178,7 +179,7 @@ final class Elections {
 
     /**
      * Starts an election at the leader's request (thesis §3.10). There is no pre-vote: the other
-     * followers still hear from the leader and would ignore it.
+     * followers still hear from the leader and would ignore a pre-vote request.
      */
     void timeoutNow(NodeId from) {
         if (state.role() instanceof Role.Follower follower

@@ -28,7 +28,8 @@ public record Entry(long index, long term, Kind kind, Bytes payload) {
         CONFIGURATION(2),
         /**
          * A {@link Configuration} that an operator wrote to a stopped node's log after a quorum was
-         * lost ({@link LostQuorum}). It replaces the old members without a majority of them.
+         * lost ({@link LostQuorum}). It replaces the old members without the agreement of their
+         * majority.
          */
         RECOVERY(3);
 

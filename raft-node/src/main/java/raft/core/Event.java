@@ -7,8 +7,8 @@ import raft.base.Bytes;
 /**
  * An input of the algorithm. The time at which it happens is an argument of {@link Raft#step}.
  *
- * <p>The driver chooses each {@code requestId}: greater than 0, and unique until the node restarts.
- * Exactly one effect with the same id answers the request.
+ * <p>The caller of {@link Raft#step} chooses each {@code requestId}: greater than 0, and unique
+ * until the node restarts. Exactly one effect with the same id answers the request.
  */
 public sealed interface Event {
     /**
@@ -56,7 +56,7 @@ public sealed interface Event {
     /**
      * An operator, or a node that is about to stop, asks the leader to hand over (thesis §3.10).
      *
-     * @param to the new leader; null for the voter with the longest log
+     * @param to the new leader; null for the reachable voter with the longest log
      */
     record TransferLeadership(long requestId, @Nullable NodeId to) implements Event {}
 

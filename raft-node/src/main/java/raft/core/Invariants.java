@@ -16,7 +16,8 @@ import java.util.TreeMap;
  *
  * <p>Other classes check these rules, because it is cheaper there: the log is contiguous and its
  * terms never decrease ({@link RaftLog#append}), committed entries are never truncated ({@link
- * RaftLog#truncate}), and a term has one leader ({@link Transitions#followLeader}).
+ * RaftLog#truncate}), and a leader never follows another leader of the same term ({@link
+ * Transitions#followLeader}).
  */
 final class Invariants {
     private long term;

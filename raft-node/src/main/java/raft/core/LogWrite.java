@@ -21,8 +21,8 @@ public sealed interface LogWrite {
     }
 
     /**
-     * Removes all entries from {@code fromIndex} on. This needs a record because files are never
-     * truncated.
+     * Removes all entries from {@code fromIndex} on. This needs a record because the stream is
+     * append-only.
      */
     record Truncate(long fromIndex) implements LogWrite {}
 
@@ -30,8 +30,8 @@ public sealed interface LogWrite {
      * Removes the entries up to {@code index}, which a snapshot on the disk covers (§7).
      *
      * @param term term of the entry at {@code index}
-     * @param keepsSuffix whether the entries after {@code index} stay. If the log does not hold the
-     *     entry at {@code index}, the whole log is removed
+     * @param keepsSuffix whether the entries after {@code index} stay. False if the log does not
+     *     hold the entry at {@code index}; then the whole log is removed
      */
     record StartAfter(long index, long term, boolean keepsSuffix) implements LogWrite {}
 }

@@ -108,7 +108,7 @@ final class MessageCheck {
             broken = ofEntry(index, term, append.term());
         }
         // If the logs do not match here, nothing is appended. Then this node does not know the
-        // members before the entries and cannot compare them.
+        // members before the entries, so it cannot check membership changes.
         boolean meets = index < log.baseIndex() || log.matches(index, term);
         long firstNewIndex = 0;
         Configuration members = null;

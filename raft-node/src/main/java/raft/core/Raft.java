@@ -33,15 +33,15 @@ import java.util.Map;
  *
  * <p>A step first handles all its events, which may change the state and collect disk writes. Then,
  * once per step, a leader advances the commit index, sends entries and starts a heartbeat round for
- * waiting reads. After that the step emits the writes, sends the messages whose promises are
- * durable, applies committed entries and serves reads. So passing many events to one step gives
- * group commit and batches entries.
+ * waiting reads. After that the step emits the writes, sends the votes and acknowledgements whose
+ * data is durable, applies committed entries and serves reads. So passing many events to one step
+ * gives group commit and batches entries.
  *
- * <p>This class owns that order, the rule of terms (§5.1) and the dispatch of events. The other
- * rules are in one class per section: {@link Transitions} and {@link Elections} (§5.2, §5.4.1),
- * {@link Following} and {@link Replication} (§5.3, §5.4.2), {@link Heartbeats} and {@link Reads}
- * (§8, thesis §6.4), {@link Compaction} (§7), {@link Reconfiguration} (thesis §4), {@link Handover}
- * (thesis §3.10). They share one {@link State} and do not depend on this class.
+ * <p>This class owns that order, the check of each message's term (§5.1) and the dispatch of
+ * events. The other rules are in one class per section: {@link Transitions} and {@link Elections}
+ * (§5.2, §5.4.1), {@link Following} and {@link Replication} (§5.3, §5.4.2), {@link Heartbeats} and
+ * {@link Reads} (§8, thesis §6.4), {@link Compaction} (§7), {@link Reconfiguration} (thesis §4),
+ * {@link Handover} (thesis §3.10). They share one {@link State} and do not depend on this class.
  *
  * <p>An {@link IllegalStateException} means a bug or a disk that lost synced data, and the node
  * must stop. A peer's message cannot cause one: {@link MessageCheck} rejects wrong messages first.
@@ -90,7 +90,7 @@ public final class Raft {
      * Handles events in order, all at the same time.
      *
      * @param nowNanos monotonic time, never less than in the previous call
-     * @return what the driver must do, in order
+     * @return what the caller must do, in order
      * @throws IllegalStateException if an invariant is broken; the node must stop
      */
     public List<Effect> step(long nowNanos, List<Event> events) {
@@ -342,8 +342,8 @@ public final class Raft {
     // ---- State, for status, traces and tests ----
 
     /**
-     * Returns whether this leader's lease lasts beyond a time. No other node can be leader before
-     * the lease ends.
+     * Returns whether this leader's lease lasts beyond {@code nowNanos}. No other node can be
+     * leader before the lease ends.
      *
      * @param nowNanos time on the clock of {@link #step}
      */
@@ -470,8 +470,8 @@ public final class Raft {
 
     /**
      * Returns how far the log must reach again if this node lost entries that it had acknowledged,
-     * or null if nothing is missing. Until then, the node does not vote and does not count towards
-     * commits.
+     * or null if nothing is missing. While entries are missing, the node does not vote and does not
+     * count towards commits.
      */
     public @Nullable LogEnd repairTarget() {
         return state.repair.target();

@@ -67,7 +67,8 @@ final class RaftLog {
     }
 
     /**
-     * Removes all entries. The log now begins after a snapshot whose last entry it did not hold.
+     * Removes all entries and sets a new base. Used for a snapshot whose last entry is not in this
+     * log.
      */
     void restart(long index, long term) {
         clear(entries);
@@ -151,7 +152,7 @@ final class RaftLog {
      * Returns the greatest index ≤ {@code index} whose term is ≤ {@code term}. With this, the
      * search for the last matching entry skips whole terms (§5.3).
      *
-     * <p>The result is never below the base. Everything up to there is committed and therefore
+     * <p>The search stops at the base, because everything up to there is committed and therefore
      * equal in all logs.
      */
     long lastIndexWithTermAtMost(long index, long term) {

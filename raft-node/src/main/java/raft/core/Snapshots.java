@@ -24,7 +24,7 @@ final class Snapshots {
 
     /**
      * Operators' requests that the next snapshot will answer. {@link #capturingFor} holds those
-     * that the current one will answer.
+     * that the snapshot being taken will answer.
      */
     private List<Long> requests = new ArrayList<>();
 
@@ -147,7 +147,7 @@ final class Snapshots {
     }
 
     /**
-     * Notes that the current snapshot is on the disk or has failed. Returns the requests that
+     * Notes that the snapshot being taken is on the disk or has failed. Returns the requests that
      * waited for it.
      */
     List<Long> captured() {

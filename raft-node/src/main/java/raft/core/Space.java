@@ -14,8 +14,8 @@ import raft.base.Bytes;
  */
 final class Space {
     /**
-     * The log may grow to this many times {@link RaftConfig.Limits#snapshotLogBytes}; then it waits
-     * for a snapshot.
+     * The log may grow to this many times {@link RaftConfig.Limits#snapshotLogBytes}; then commands
+     * are refused until a snapshot shrinks it.
      */
     static final int LOG_GROWTH_MAX = 4;
 

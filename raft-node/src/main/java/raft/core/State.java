@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * The state of one node (Figure 2, "State"), with the operations that change several parts of it
- * together. For example, {@link #append} adds an entry to the log, updates the members and collects
+ * together. For example, {@link #append} adds an entry to the log, updates the members and queues
  * the disk write.
  *
  * <p>The classes that implement the sections of the paper share this object; it does not depend on
@@ -95,7 +95,7 @@ final class State {
         effects.add(effect);
     }
 
-    /** Emits the collected writes, then the messages that no longer wait for the disk. */
+    /** Emits the queued writes, then the messages that no longer wait for the disk. */
     void emitDurable() {
         durability.issue(nowNanos, effects);
         durability.release(hardState.term(), effects);

@@ -1,5 +1,5 @@
 /**
- * The Raft algorithm as one pure function: {@code step(now, event) -> effects}.
+ * The Raft algorithm as one deterministic step function: {@code step(now, event) -> effects}.
  *
  * <p>Must not depend on files, sockets, threads, clocks, unseeded randomness, or the meaning of
  * commands. Read {@link raft.core.Raft} first, then {@link raft.core.Event} and {@link

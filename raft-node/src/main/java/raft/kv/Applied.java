@@ -6,7 +6,9 @@ import raft.client.Result;
 
 /** The outcome of a read or of one command of the log. It is the same on every node. */
 public sealed interface Applied {
-    /** The store ran the request. In a session, this may be the stored answer of an earlier run. */
+    /**
+     * The store ran the request. In a session, this may be the stored answer to a duplicate write.
+     */
     record Answered(Result result) implements Applied {}
 
     /**

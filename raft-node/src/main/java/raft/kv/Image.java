@@ -21,8 +21,9 @@ import java.util.function.Consumer;
  *
  * <p>Layout, integers big-endian: u16 format, u64 last index, u64 state hash; u32 count and for
  * each key, in order: u8 kind, u16 length and key, fields by kind; u32 count and for each session,
- * least recently used first: u64 id, u64 last use, u64 lowest open, u32 count and for each answer:
- * u64 sequence, u8 refused, reason and message or the result as on the wire.
+ * least recently used first: u64 id, u64 log index of the last use, u64 lowest unconfirmed sequence
+ * number, u32 count and for each answer: u64 sequence number, then either u8 0 and the result as on
+ * the wire, or u8 1 and the reason and message of a refusal.
  *
  * <p>Equal states give equal bytes. The bytes have no checksum, so the storage must protect them.
  * {@link KeyValueStore#restore} only compares the content with the state hash.

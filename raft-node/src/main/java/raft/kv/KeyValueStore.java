@@ -140,8 +140,8 @@ public final class KeyValueStore {
     }
 
     /**
-     * Returns whether a request may make the state larger. Session requests do not count: the
-     * number of sessions is limited, and a client needs one to delete something safely.
+     * Returns whether a request may make the state larger. Opening a session does not count: the
+     * number of sessions is limited, and a client needs a session to delete something safely.
      */
     public static boolean isGrownBy(Request request) {
         return switch (request) {
@@ -161,8 +161,8 @@ public final class KeyValueStore {
     }
 
     /**
-     * Returns how many duplicates were answered from sessions since this object was created. Not
-     * part of the state.
+     * Returns how many duplicates were answered from sessions since this object was created, not
+     * counting rejections. Not part of the state.
      */
     public long duplicateCount() {
         return duplicateCount;

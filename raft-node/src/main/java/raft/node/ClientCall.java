@@ -21,7 +21,7 @@ public abstract non-sealed class ClientCall implements Input {
     /**
      * Creates a call that was just received.
      *
-     * @param command the request's bytes, for the log
+     * @param command the request's bytes, for the Raft log
      * @param receivedNanos when it was received
      */
     protected ClientCall(Request request, Bytes command, long receivedNanos) {

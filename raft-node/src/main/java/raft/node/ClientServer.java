@@ -291,7 +291,7 @@ final class ClientServer implements Closeable {
                 }
                 dirty.clear();
                 if (roundAnswerCount > 0) {
-                    // One value for all answers that were sent together.
+                    // Record one latency sample for all answers of this round.
                     timings.reply.record(clock.nanoTime() - roundAnsweredNanos);
                 }
                 if (last) {
@@ -440,7 +440,7 @@ final class ClientServer implements Closeable {
 
     /**
      * Closes a connection whose TLS handshake failed; the client has received an alert. Logs at
-     * most one such line per second.
+     * most one warning per second.
      */
     private void refuseTls(Connection connection, SSLException why) {
         counters.clientRefusals.incrementAndGet();

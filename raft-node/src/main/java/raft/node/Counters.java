@@ -36,7 +36,10 @@ final class Counters {
     /** Idle clients that were closed because there were too many connections. */
     final AtomicLong clientsClosedIdle = new AtomicLong();
 
-    /** Clients that were closed because they stalled in the middle of a request or an answer. */
+    /**
+     * Clients that were closed because they stalled in the middle of a request or an answer, or
+     * held memory too long while others waited for it.
+     */
     final AtomicLong clientsClosedSlow = new AtomicLong();
 
     final AtomicLong requests = new AtomicLong();

@@ -37,6 +37,6 @@ public sealed interface Input
     record LogQuery(long fromIndex, int countMax, CompletableFuture<LogView> answer)
             implements Input {}
 
-    /** The loop's last input: it answers all waiting requests, then ends. */
+    /** Tells the event loop to answer all waiting requests and end. */
     record Stop() implements Input {}
 }

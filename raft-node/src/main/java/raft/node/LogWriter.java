@@ -28,7 +28,7 @@ public final class LogWriter {
 
     /** Receives the writer's progress. None of these methods may block. */
     public interface Outputs {
-        /** Everything up to this ticket is durable. */
+        /** All writes up to the {@link Effect.Persist} with this ticket are durable. */
         void persisted(long ticket);
 
         /** The log has grown, so its mark should become durable soon, see {@link Wal#syncMark}. */
@@ -83,7 +83,8 @@ public final class LogWriter {
     }
 
     /**
-     * Reports the group once it is durable, then deletes what the log no longer needs.
+     * Reports the group as durable, then deletes the segments that the log no longer needs. Call
+     * this after {@link #begin} has succeeded.
      *
      * @return the number of deleted segments
      */

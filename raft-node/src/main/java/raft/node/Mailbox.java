@@ -38,16 +38,16 @@ final class Mailbox<T> {
     }
 
     /**
-     * Adds an item without waiting, for senders that are limited elsewhere. Does nothing if the
-     * mailbox is closed.
+     * Adds an item without waiting, even if the mailbox is full. Does nothing if the mailbox is
+     * closed.
      */
     void put(T item) {
         putAll(List.of(item));
     }
 
     /**
-     * Adds items without waiting, for senders that are limited elsewhere. Does nothing if the
-     * mailbox is closed.
+     * Adds items without waiting, even if the mailbox is full. Does nothing if the mailbox is
+     * closed.
      */
     void putAll(Collection<? extends T> more) {
         lock.lock();

@@ -7,8 +7,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes the log's {@code Mark} durable soon after each write, so that the storage thread does not
- * have to wait for a second fsync. Never interrupt this thread: Java would then close the file.
+ * Syncs the {@code Mark} (the file that says how far the log is durable) soon after each write, so
+ * that the storage thread does not have to wait for a second fsync. Never interrupt this thread:
+ * Java would then close the file.
  */
 final class MarkThread implements Runnable {
     /** How far the mark may lag behind the log after a power loss. */

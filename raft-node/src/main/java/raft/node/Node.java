@@ -62,8 +62,8 @@ public final class Node implements Closeable {
     private static final int INBOX_COUNT_MAX = 8192;
 
     /**
-     * Maximum size of requests that wait for replication. They must still fit into the current
-     * segment when the node notices a full disk ({@link Wal#spareWanted}).
+     * Maximum total size of the requests that wait for replication. They must still fit into the
+     * current segment when the node notices a full disk ({@link Wal#spareWanted}).
      */
     private static final long PENDING_BYTES_MAX = Wal.DEFAULT_SEGMENT_BYTES / 4 * 3;
 
@@ -363,7 +363,7 @@ public final class Node implements Closeable {
         if (http != null) {
             http.stop();
         }
-        // Stop this thread before the storage thread, which closes the log.
+        // Stop the mark thread before the storage thread, which closes the log.
         mark.close();
         Threads.join(markThread);
         storage.close(!graceful);

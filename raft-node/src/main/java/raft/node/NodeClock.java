@@ -18,6 +18,6 @@ public interface NodeClock {
     /** Returns monotonic time with an arbitrary origin. */
     long nanoTime();
 
-    /** Returns milliseconds since 1970 UTC. They may jump, so use them only for people. */
+    /** Returns milliseconds since 1970 UTC. This clock may jump, so use it only for display. */
     long utcMillis();
 }

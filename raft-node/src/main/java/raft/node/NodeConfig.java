@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * @param leaseDriftPercent maximum difference in clock speed that lease reads tolerate; -1 to
  *     disable leases
  * @param snapshotLogMebibytes size of new log entries that triggers a snapshot; {@link #BY_HEAP}
- *     for 64, or less if the heap is small
+ *     for 64 MiB, or less if the heap is small
  */
 public record NodeConfig(
         NodeId nodeId,

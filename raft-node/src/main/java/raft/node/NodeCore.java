@@ -579,7 +579,7 @@ public final class NodeCore {
         return outputs.describe(raft, store, pending.size(), List.copyOf(transitions));
     }
 
-    /** Describes the node's state and its current inputs, to help find the bug. */
+    /** Describes the node's state and its current inputs after an invariant broke. */
     String dump(List<Input> inputs) {
         StringBuilder text = new StringBuilder("an invariant broke; the node stops");
         text.append("\n  state: ").append(dumpState());

@@ -18,9 +18,9 @@ import java.util.TreeMap;
  * the cluster and added again.
  *
  * <p>The log shows whether a node was added again: a configuration contains the index of the entry
- * that added each member. If this index is greater than the remembered one, the member was removed
- * in between, and its old promises no longer count. So even a node that was down, or received a
- * snapshot, can tell.
+ * that added each member. If this index is greater than when the directory was remembered, the
+ * member was removed in between, and its old promises no longer count. So even a node that was
+ * down, or received a snapshot, can tell.
  *
  * <p>Thread-safe. The event loop only reports the members and never waits for the file.
  */
@@ -62,7 +62,7 @@ public final class PeerIdentities {
             for (String line : kept.lines().toList()) {
                 String[] words = line.split(" ", -1);
                 long dataId = HexFormat.fromHexDigitsToLong(words[1]);
-                // Older versions did not write this index, here or in the log. Use 0, as for
+                // Older versions did not write addedIndex, here or in the log. Use 0, as for
                 // initial members.
                 long addedIndex = words.length > 2 ? Long.parseLong(words[2]) : 0;
                 known.put(new NodeId(words[0]), new Known(dataId, addedIndex));

@@ -303,8 +303,8 @@ final class PeerLink implements Peers.Link {
     }
 
     /**
-     * Takes all urgent messages but only some of the bulk, so that new urgent messages do not wait
-     * long.
+     * Takes all control messages but only some bulk messages (entries and snapshots), so that new
+     * control messages do not wait long.
      */
     private boolean takeBatch(List<Message> messages, PeerWire connection)
             throws InterruptedException {

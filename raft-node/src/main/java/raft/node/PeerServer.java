@@ -35,10 +35,10 @@ import javax.net.ssl.SSLException;
  * Accepts the connections over which peers send to this node. A caller has one second to prove that
  * it is a node of this cluster. Until then, it gets only a small buffer.
  *
- * <p>With TLS, the caller's certificate must contain its node id. If no configuration here names
- * the node, the certificate must also contain {@link Certificates#ANY_NODE}. Such a node may be a
- * leader that was added by an entry which this node does not have yet (thesis §4.2.2). A client's
- * certificate is never accepted.
+ * <p>With TLS, the caller's certificate must contain its node id. If neither this node's settings
+ * nor its members name the caller, the certificate must also contain {@link Certificates#ANY_NODE}.
+ * Such a node may be a leader that was added by an entry which this node does not have yet (thesis
+ * §4.2.2). A client's certificate is never accepted.
  */
 final class PeerServer {
     private static final int HANDSHAKE_MILLIS_MAX = 1000;
@@ -257,11 +257,10 @@ final class PeerServer {
         List<Input> batch = new ArrayList<>();
         long batchBytes = 0;
         do {
-            // Messages of a leader are always accepted: the majority that elected it knows its data
-            // directory. So this node follows the leader even before learning that the leader was
-            // removed and added again. The remembered directories matter only for other messages,
-            // such as
-            // votes and acknowledgements.
+            // A leader's messages are accepted even if it has a new data directory, because the
+            // majority that elected it accepted that directory. So this node follows the leader
+            // even before learning that the leader was removed and added again. The remembered
+            // directories matter only for other messages, such as votes and acknowledgements.
             boolean promises = false;
             Frame frame;
             while ((frame = in.next(Frame.BODY_BYTES_MAX)) != null) {
@@ -276,8 +275,8 @@ final class PeerServer {
                 }
             }
             if (!batch.isEmpty()) {
-                // Check every batch, even one without promises: this also remembers the peer's
-                // directory, and the answer changes with the members.
+                // Check every batch, even one with only a leader's messages: the check also
+                // remembers the peer's directory, and its result changes with the members.
                 String objection = peers.objection(theirs);
                 if (objection != null && promises) {
                     counters.peerRefusals.incrementAndGet();

@@ -113,8 +113,8 @@ public final class Peers<L extends Peers.Link> {
     }
 
     /**
-     * Sets the newest committed members. Until its removal is committed, a removed leader still
-     * needs answers.
+     * Sets the newest committed members. They keep their links, because a leader that removes
+     * itself needs answers until its removal is committed.
      */
     public synchronized void committed(Configuration members) {
         committed = members;
@@ -193,9 +193,9 @@ public final class Peers<L extends Peers.Link> {
      * count. Remembers the data directory of a new node.
      *
      * <p>If this node is not a voter, it accepts every data directory: it counts no votes or
-     * acknowledgements, and might never learn that another node was replaced. Otherwise a leader
-     * whose directory was replaced in the meantime could never add this node. A leader that removes
-     * itself counts as a voter until its removal is committed.
+     * acknowledgements, and might never learn that another node was replaced. If it rejected a
+     * leader whose directory was replaced in the meantime, that leader could never add it. A leader
+     * that removes itself counts as a voter until its removal is committed.
      */
     public @Nullable String objection(Hello theirs) throws IOException {
         boolean votes;

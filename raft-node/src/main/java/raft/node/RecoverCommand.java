@@ -226,7 +226,10 @@ final class RecoverCommand {
                 new NodeId(identity.nodeId()));
     }
 
-    /** Returns the first line of {@link #OLD_ID_FILE}. Lost entries count as part of the log. */
+    /**
+     * Returns the first line of {@link #OLD_ID_FILE}. Entries lost to disk damage count as part of
+     * the log.
+     */
     private static String logEndLine(Recovered recovered) {
         return recovered.acknowledged().index() + " " + recovered.acknowledged().term() + "\n";
     }

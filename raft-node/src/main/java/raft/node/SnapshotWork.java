@@ -133,7 +133,7 @@ public final class SnapshotWork {
      * Restores a state machine from a snapshot. This happens on this thread so that the event loop
      * does not have to wait.
      *
-     * @return null if the leader's snapshot is invalid for this version
+     * @return null if this version of the node cannot read the leader's snapshot
      */
     private static @Nullable KeyValueStore restored(SavedState saved) throws DiskFailedException {
         KeyValueStore state = new KeyValueStore();

@@ -14,12 +14,12 @@ final class Timings {
     final Histogram queue = new Histogram();
 
     /**
-     * From there until the entry is handed to the disk and the links. The Raft algorithm runs in
-     * this time.
+     * From the event loop taking a write until its entry is handed to the disk and the links. The
+     * Raft algorithm runs in this time.
      */
     final Histogram append = new Histogram();
 
-    /** From there until the entry is committed, so a majority has it on disk. */
+    /** From handing an entry to the disk until it is committed, so a majority has it on disk. */
     final Histogram quorum = new Histogram();
 
     /** From the event loop taking a write until it is committed: append plus quorum. */

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 
 /**
  * Records every important change of the Raft state as JSON Lines: role, term, vote, commit,
- * truncation, snapshot and configuration. Numbers start at 1 whenever the node starts. The newest
- * lines are kept in memory for {@code /trace}. If a trace file is configured, all lines are written
- * to it.
+ * truncation, snapshot and configuration. The line number {@code n} starts at 1 whenever the node
+ * starts. The newest lines are kept in memory for {@code /trace}. If a trace file is configured,
+ * all lines are written to it.
  *
  * <pre>
  * {"n":7,"utc":1700000000123,"event":"role","node":"n1","term":3,"from":"candidate","to":"leader",
@@ -31,8 +31,8 @@ import java.util.function.Consumer;
  * {"n":13,…,"event":"snapshot","term":4,"what":"take","index":1000}      or "install"
  * </pre>
  *
- * <p>A term or a vote is recorded once it is on the disk. So the node never forgets it again, even
- * if it is killed.
+ * <p>A "term" or "vote" line is recorded only after the value is on the disk. So the node never
+ * forgets that value, even if it is killed.
  *
  * <p>Only the event loop writes, after each step. Any thread may read.
  */

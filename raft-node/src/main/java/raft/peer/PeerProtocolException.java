@@ -3,8 +3,8 @@ package raft.peer;
 import java.io.IOException;
 
 /**
- * The other side broke the protocol, so the connection must be closed. The message is one sentence
- * that says how.
+ * The other side broke the protocol, so the connection must be closed. The exception's message says
+ * how, in one sentence.
  */
 public final class PeerProtocolException extends IOException {
     private static final long serialVersionUID = 1;
@@ -20,7 +20,7 @@ public final class PeerProtocolException extends IOException {
         this.isChecksum = isChecksum;
     }
 
-    /** Returns whether the checksum was wrong, so that bytes were damaged on the way. */
+    /** Returns whether the checksum was wrong, which means that bytes were damaged on the way. */
     public boolean isChecksum() {
         return isChecksum;
     }

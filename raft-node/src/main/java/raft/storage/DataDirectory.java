@@ -170,8 +170,8 @@ public final class DataDirectory implements Closeable {
 
     /**
      * Refuses a directory that has lost its log. The data id is written after the log was first
-     * created. If the id exists, but neither log nor mark, the node has forgotten its votes. It
-     * must not start as if it were new.
+     * created. If the id exists, but neither the log nor its {@link Mark}, the node has forgotten
+     * its votes. It must not start as if it were new.
      */
     private static void checkLogIsThere(Disk disk, Path folder) throws IOException {
         List<String> names = disk.list();

@@ -54,7 +54,7 @@ public interface Disk {
         /**
          * Blocks until all written bytes are on stable storage.
          *
-         * @param withMetadata whether to sync the file's size too; needed once, after preallocation
+         * @param withMetadata whether to sync the file's size too; needed if the file has grown
          */
         void sync(boolean withMetadata) throws IOException;
     }

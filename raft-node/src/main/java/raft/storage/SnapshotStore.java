@@ -201,7 +201,8 @@ public final class SnapshotStore {
     /**
      * Stores a piece of an incoming snapshot. The piece at offset 0 starts a new one.
      *
-     * @throws DiskFullException if there is no space for it; all its pieces are deleted
+     * @throws DiskFullException if there is no space for the piece; the whole incoming snapshot is
+     *     then deleted
      */
     public void keep(long offsetBytes, Bytes data) throws DiskFailedException, DiskFullException {
         try {

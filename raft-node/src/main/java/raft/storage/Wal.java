@@ -27,14 +27,13 @@ import java.util.function.LongSupplier;
  * covers a term, a vote and entries in the order in which they were decided.
  *
  * <p>{@link #append} collects a batch, {@link #sync} makes it durable with one write and one fsync.
- * After a {@link DiskFailedException}, the log refuses everything: the owner must halt the process
- * and must not retry. After a {@link DiskFullException}, the owner repeats the call until there is
- * space.
+ * After a {@link DiskFailedException}, the owner must halt the process and must not retry. After a
+ * {@link DiskFullException}, the owner repeats the call until there is space.
  *
  * <p>The log consists of segments. Each is preallocated with zeros and synced before it gets its
  * name, so an fsync in it changes no metadata. A batch never spans two segments. The next segment
- * is prepared while most of the current one is still free. So if the disk fills up, the log still
- * has a reserve.
+ * (the spare) is prepared while most of the current one is still free. So if the disk fills up, the
+ * log still has a reserve.
  *
  * <p>{@link #dropUnneeded} deletes segments whose entries a snapshot covers, oldest first. Each
  * segment's header summarises the records before it.
@@ -50,7 +49,7 @@ public final class Wal implements Closeable {
     private static final String NEW_SEGMENT = "new-segment.tmp";
     private static final String SPARE_SEGMENT = "spare-segment.tmp";
 
-    /** Damaged files get this prefix and stay until the first start after the repair. */
+    /** Damaged files get this prefix and stay until a start finds nothing damaged or missing. */
     private static final String ASIDE = "damaged-";
 
     private static final int BUFFER_BYTES_INITIAL = 4 << 10;
@@ -99,8 +98,8 @@ public final class Wal implements Closeable {
     private long batchLastIndex;
 
     /**
-     * The most up-to-date end of all records appended since the log was opened, including the
-     * batch.
+     * The most up-to-date end (§5.4.1) that the log has had since it was opened, including the
+     * batch. A truncation does not lower it.
      */
     private LogEnd end = LogEnd.EMPTY;
 
@@ -435,8 +434,8 @@ public final class Wal implements Closeable {
 
     /**
      * Returns whether an eighth of the segment is used and no next segment is prepared. If the disk
-     * has no space for one, the other seven eighths remain for terms, votes and deletes. Only the
-     * writing thread may call this.
+     * has no space for one, the other seven eighths remain for terms, votes and commands that
+     * delete keys. Only the writing thread may call this.
      */
     public boolean spareWanted() {
         return offsetBytes > header.sizeBytes() / 8 && spare.get() == null;

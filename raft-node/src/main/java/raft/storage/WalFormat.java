@@ -31,6 +31,8 @@ import java.util.zip.CRC32C;
  *  72 byte length of the vote, then the vote
  * </pre>
  *
+ * <p>A start record ({@link LogWrite.StartAfter}) removes the entries that a snapshot covers.
+ *
  * <p>From byte 40 on, the header summarises all records before this segment. So recovery can start
  * with any segment after older ones were deleted (§7).
  *
@@ -39,8 +41,8 @@ import java.util.zip.CRC32C;
  *
  * <p>Each record's position in its batch shows which records one fsync covered. Recovery needs this
  * to distinguish a write that a crash interrupted from damage to durable data. For the same reason,
- * payloads are stored XORed with the salt: a sector of zeros was never written, even if a client's
- * value consists of zeros.
+ * payloads are stored XORed with the salt: even a client's value of all zeros is not stored as
+ * zeros, so only an unwritten sector is all zeros.
  */
 public final class WalFormat {
     public static final int SEGMENT_HEADER_BYTES = 192;
@@ -71,7 +73,7 @@ public final class WalFormat {
     public record SegmentHeader(long firstSequence, long salt, long sizeBytes, Before before) {}
 
     /**
-     * A summary of the log at one position of the stream, without its entries.
+     * A summary of the log at one position in the sequence of records, without its entries.
      *
      * @param baseIndex the log starts after this index
      * @param lastIndex index of the last entry, or the base index if the log is empty

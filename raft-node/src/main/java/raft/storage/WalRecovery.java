@@ -24,8 +24,8 @@ import java.util.List;
  * The records after the damage cannot be replayed. They are only searched for votes and
  * acknowledgements ({@link #promised}), which the node needs for its repair.
  *
- * <p>There is one exception: after a crash, a valid record may follow if it belongs to the same
- * batch. The records of a batch are written together, and their sectors reach the disk in any
+ * <p>A crash can also explain an unreadable record that valid records follow, if they belong to the
+ * same batch. The records of a batch are written together, and their sectors reach the disk in any
  * order. So after a power loss, a record may be missing while a later one exists. Then a sector
  * between the two still has the zeros of the preallocation. Flipped bits do not look like that.
  */

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Checks that data file, document and codec agree on the protocol's bytes, which clients in other
- * languages rely on.
+ * Checks that golden-frames.txt, PROTOCOL.md and the codec agree on the protocol's bytes, which
+ * clients in other languages rely on.
  */
 class GoldenFramesTest {
     private record Golden(String hex, String meaning) {

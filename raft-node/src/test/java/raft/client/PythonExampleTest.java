@@ -32,7 +32,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** Checks that an independent implementation in Python encodes every byte like this one. */
+/** Checks that the example node in Python speaks the same protocol as the Java client. */
 @Timeout(60)
 class PythonExampleTest {
     private static final Path SCRIPT = Path.of("../docker/examples/python/node.py");
@@ -151,12 +151,12 @@ class PythonExampleTest {
                     in,
                     "00000020 0000000000000001 00 0000000000000001 0000000000000002 01 00000002"
                             + " 3432");
-            // An error inside a frame is refused, and the connection stays open.
+            // A request with an unsupported flag is refused, and the connection stays open.
             say(out, "0000000d 0000000000000009 01 01 0001 78");
             assertThat(hear(in)).startsWith("0000000000000009" + "0105");
             say(out, "0000000d 0000000000000001 01 00 0001 79");
             assertHears(in, "0000001a 0000000000000001 00 0000000000000001 0000000000000003 02");
-            // If the next frame cannot be found, the node says so and closes the connection.
+            // If a frame's length is too large, the node says so and closes the connection.
             say(out, "7fffffff");
             assertThat(hear(in)).startsWith("0000000000000000" + "0104");
             assertThatThrownBy(() -> hear(in)).isInstanceOf(IOException.class);

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Replays the transcripts in {@code golden} and compares the answers. Each file is a commented
- * scenario of the paper, with commands and their answers.
+ * Replays the transcripts in {@code golden} and compares the answers. Each file is a commented Raft
+ * scenario, with commands and their answers.
  *
  * <p>After an intended change, {@code mvn test -pl raft-node -Dtest=GoldenScenarioTest
  * -Dgolden.rewrite=true} rewrites the answers. Read the difference before you commit it. Lines with

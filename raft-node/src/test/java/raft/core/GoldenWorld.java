@@ -138,7 +138,8 @@ final class GoldenWorld {
     }
 
     /**
-     * start n1 [term=8] [log=1,1,2] [waiting]: starts a node from its disk, or with the given log.
+     * start n1 [term=8] [log=1,1,2] [waiting]: starts a node from its disk, or with entries of the
+     * given terms. A waiting node knows no members until it is added.
      */
     private void start(List<String> args) {
         Peer peer = peers.computeIfAbsent(new NodeId(args.getFirst()), Peer::new);
@@ -308,8 +309,8 @@ final class GoldenWorld {
     }
 
     /**
-     * inject-snapshot n1>n3 term=2 index=3 entry-term=1: sends a snapshot that n1 once took, as one
-     * chunk.
+     * inject-snapshot n1>n3 term=2 index=3 entry-term=1: sends a snapshot as one chunk, even if n1
+     * never took it.
      */
     private void injectSnapshot(List<String> args) {
         int arrow = args.getFirst().indexOf('>');

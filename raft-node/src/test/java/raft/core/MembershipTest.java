@@ -208,7 +208,7 @@ final class MembershipTest {
             receive(raft, N2, new Message.AppendAccepted(1, 2));
             step(raft, change(2, new Change.Promote(N4)));
             assertThat(raft.configuration().voters()).containsExactly(N1, N2, N3);
-            // The first round takes too long; the second does not.
+            // The learner's first round of catching up takes too long; the second does not.
             nowNanos += 2 * config.electionTimeoutNanos() / 3;
             receive(raft, N2, new Message.AppendAccepted(1, 2));
             nowNanos += 2 * config.electionTimeoutNanos() / 3;

@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.TreeSet;
 
 /**
- * The tests of MIT's course 6.5840 (lab 3, Raft), under the names that they have there. Virtual
- * time makes them fast and repeatable.
+ * The tests of MIT's course 6.5840 (lab 3, Raft), under the same or similar names. Virtual time
+ * makes them fast and repeatable.
  *
  * <p>After every event, {@link TestCluster} checks that no two nodes apply different entries at one
  * index, and that no term has two leaders.

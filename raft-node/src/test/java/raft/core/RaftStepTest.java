@@ -339,8 +339,8 @@ final class RaftStepTest {
         }
 
         /**
-         * The first write holds the same entry, but a truncation that is on its way to the disk
-         * will delete it again.
+         * The first and the third write hold the same entry. The first does not make it durable,
+         * because the second write, still on its way to the disk, deletes it.
          */
         @Test
         void entryThatIsReplacedAndRestoredIsDurableOnlyWithItsLastWrite() {

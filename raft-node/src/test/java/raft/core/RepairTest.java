@@ -124,7 +124,8 @@ final class RepairTest {
     }
 
     /**
-     * Otherwise, a leader whose log begins after the conflicting entry repeats its message forever.
+     * If the node named the conflicting entry itself, a leader that has compacted the earlier
+     * entries would repeat the same AppendEntries forever.
      */
     @Test
     void aDamagedNodeAsksForRepairFromBeforeAConflictingEntry() {

@@ -104,8 +104,8 @@ final class SnapshotTransferTest {
     }
 
     /**
-     * A transfer that starts again with each newer snapshot might never end. Thesis §5.1 leaves
-     * open which snapshot to send.
+     * A transfer that starts again with each newer snapshot might never end. Thesis §5.1 does not
+     * say which snapshot to send.
      */
     @Test
     void newerSnapshotDoesNotRestartTheTransfer() {

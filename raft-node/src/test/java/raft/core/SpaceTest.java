@@ -175,7 +175,7 @@ final class SpaceTest {
     @Test
     void aLeaderWithAFullDiskHandsOverToANodeWithSpace() {
         lead();
-        // Once the leader's disk is full too, only N3 has space.
+        // N2's disk is full. Once the leader's disk is full too, only N3 has space.
         heartbeat(true, false);
         step(new Event.DiskFull(true));
         heartbeat(true, false);

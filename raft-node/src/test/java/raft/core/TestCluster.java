@@ -38,7 +38,7 @@ final class TestCluster {
     final TreeSet<Long> refused = new TreeSet<>();
     final TreeSet<Long> unknown = new TreeSet<>();
 
-    /** Messages that all nodes have sent so far. */
+    /** Number of messages that all nodes have sent so far. */
     long messageCount;
 
     /** Size of all payloads sent in AppendEntries so far. */
@@ -148,8 +148,8 @@ final class TestCluster {
         }
 
         /**
-         * Damages the log of a node that is down: everything after {@code keptCount} writes is
-         * gone. If none is kept, the snapshots are gone as well.
+         * Damages the log of a node that is down: only the first {@code keptCount} writes, the term
+         * and the vote remain. If {@code keptCount} is 0, the snapshots are gone as well.
          */
         void damageLog(int keptCount) {
             Recovered whole = recover(durable, files);
@@ -273,8 +273,8 @@ final class TestCluster {
         }
 
         /**
-         * Takes a snapshot after a delay. There is no real file: the record stands for it and
-         * claims a fixed size.
+         * Takes a snapshot after a delay. There is no real file: a {@link Snapshot} record with a
+         * fixed size takes its place.
          */
         private void capture(Effect.CaptureState capture) {
             Snapshot taken =
@@ -511,8 +511,8 @@ final class TestCluster {
     }
 
     /**
-     * Waits until all running nodes follow the same leader, have logs of the same length, and the
-     * leader has committed its whole log.
+     * Waits until a leader has committed its whole log, and all running nodes follow it and have
+     * the same last index.
      */
     NodeId awaitSettledLeader() {
         await(

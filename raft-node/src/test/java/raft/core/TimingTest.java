@@ -107,7 +107,10 @@ final class TimingTest {
         cluster.await("the write", () -> cluster.confirmed.contains(write));
     }
 
-    /** Any majority of connected nodes can confirm commands. Without one, nothing is confirmed. */
+    /**
+     * Any majority of connected nodes can confirm commands. Without a majority, nothing is
+     * confirmed.
+     */
     @Test
     void availableExactlyWhileAMajorityIsUpAndConnected() {
         TestCluster cluster = new TestCluster(5, 11);

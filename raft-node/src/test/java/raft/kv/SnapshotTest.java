@@ -138,7 +138,8 @@ class SnapshotTest {
             }
             try {
                 restore(other, Bytes.wrap(wrong));
-                // A restore may succeed: the hash covers neither the text of a refusal nor the last
+                // Some damage goes unnoticed: the state hash covers neither the text of a refusal
+                // nor the last
                 // index.
                 assertThat(other.stateHash()).as("seed " + SEED).isEqualTo(before);
             } catch (UnreadableSnapshotException e) {

@@ -372,7 +372,10 @@ final class ClusterTest {
         cluster.awaitConvergence();
     }
 
-    /** The peer's next ping waits behind the frame. Without an answer, the peer would reconnect. */
+    /**
+     * The peer's next ping waits behind its large frame. If the node stayed silent, the peer would
+     * reconnect.
+     */
     @Test
     void aPeerHearsThatItsLargeFrameIsStillArriving() throws Exception {
         cluster = TestCluster.start(folder, 1);

@@ -92,7 +92,7 @@ final class FatalTest {
         RaftConfig config = RaftConfig.defaults(new NodeId("n1"), List.of(new NodeId("n1")), 1);
         long now = NodeClock.SYSTEM.nanoTime();
         Mailbox<Input> inbox = new Mailbox<>();
-        // Simulate a bug: report a write as durable that was never requested.
+        // Simulate a bug: the disk confirms a write that the node never requested.
         inbox.put(new Input.Core(new Event.Persisted(99)));
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         List<String> dumps = new ArrayList<>();

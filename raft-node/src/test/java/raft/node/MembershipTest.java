@@ -128,8 +128,9 @@ final class MembershipTest {
     }
 
     /**
-     * Only the leader could tell the returning node about the removal, but the leader itself is the
-     * node that was removed and added again.
+     * While a node is down, another one is removed, added again with an empty disk, and becomes the
+     * leader. The returning node must follow this leader, because only the leader can tell it about
+     * that change.
      */
     @Test
     void aNodeThatWasAwayFollowsALeaderThatWasReplacedMeanwhile() throws Exception {
@@ -166,8 +167,8 @@ final class MembershipTest {
     }
 
     /**
-     * A node that waits to be added never learns that another one was replaced. So it must not
-     * insist on the data directory that it saw first.
+     * A node that waits to be added never learns that another one was replaced. So it must accept
+     * that node with a new data directory.
      */
     @Test
     void aNodeThatWaitsIsAddedByALeaderThatWasReplacedMeanwhile() throws Exception {

@@ -16,7 +16,7 @@ import raft.client.Result;
 
 import java.nio.file.Path;
 
-/** Tests stale and lease reads, and that other reads always return the newest value. */
+/** Tests stale and lease reads, and that only stale reads may return an old value. */
 final class ReadsTest {
     private static final int CALL_MILLIS = 30_000;
     private static final Bytes X = Bytes.ofText("x");

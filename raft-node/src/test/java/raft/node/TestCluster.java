@@ -167,7 +167,7 @@ final class TestCluster implements AutoCloseable {
 
     /**
      * Opens a port below the ephemeral range, so that no client takes it while its node is stopped.
-     * Each test JVM starts at a different port.
+     * The first port depends on the process id, so test JVMs rarely collide.
      */
     static synchronized ServerSocket freePort() throws IOException {
         while (true) {
@@ -292,7 +292,10 @@ final class TestCluster implements AutoCloseable {
         return leaders.getFirst();
     }
 
-    /** Waits until all running nodes have applied the same log to the same state. */
+    /**
+     * Waits until all running nodes have the same last, commit and applied index, and the same
+     * state hash.
+     */
     void awaitConvergence() throws Exception {
         await(
                 "convergence",

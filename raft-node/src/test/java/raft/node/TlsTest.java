@@ -47,7 +47,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 
-/** Tests mutual TLS between nodes and for clients, and every reason to refuse a connection. */
+/** Tests mutual TLS between nodes and for clients, and the reasons to refuse a connection. */
 @Timeout(120)
 final class TlsTest {
     private static final byte[] QUERY =
@@ -288,7 +288,10 @@ final class TlsTest {
         }
     }
 
-    /** Tests both kinds of client, with values that are larger than a TLS record. */
+    /**
+     * Tests {@link ClientConnection} and {@link PipelinedClient}, with values that are larger than
+     * a TLS record.
+     */
     @Test
     void ourClientsWorkThroughMutualTls() throws Exception {
         cluster = TestCluster.start(folder, 1, id -> unchecked(id, id));

@@ -235,7 +235,7 @@ final class SnapshotStoreTest {
 
     /**
      * Checks that damage is detected. The log still has all entries, so nothing is lost. The
-     * damaged file is kept for a while.
+     * damaged file is renamed, not deleted.
      */
     private static void assertIsNoticed(MemoryDisk damaged) throws Exception {
         MemoryDisk unmarked = damaged.copy();

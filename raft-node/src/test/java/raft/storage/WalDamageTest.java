@@ -209,7 +209,7 @@ final class WalDamageTest {
     @Test
     void bytesAfterATornTailNeverComeBack() throws Exception {
         // Record 2 has lost a sector, but 3 and 4 of the same batch reached the disk. The new
-        // record 2 has the same size, so the old ones after it would fit.
+        // record 2 has the same size, so the old records 3 and 4 would follow it directly.
         MemoryDisk torn = new MemoryDisk();
         Wal wal = open(torn).wal();
         wal.append(List.of(hardState(1, "n1")));
@@ -232,8 +232,8 @@ final class WalDamageTest {
 
     @Test
     void aDamagedRecordBeforeAnotherBatchIsNoticedEvenIfItLooksUnwritten() throws Exception {
-        // Record 4 is the first one in the second segment, and all of it is gone. The mark is
-        // outdated, as after a power loss. So only the records after it show that something was
+        // Record 4 is the first one in the second segment, and all of it is gone. The file "mark"
+        // is outdated, as after a power loss. So only the records after it show that something was
         // lost.
         MemoryDisk damaged = disk.copy();
         damaged.files.put(Mark.FILE, bytes(new MarkedAtStart().disk, Mark.FILE));
@@ -285,7 +285,8 @@ final class WalDamageTest {
 
     @Test
     void aValueThatContainsALogIsNotMistakenForOne() throws Exception {
-        // A client stores this very file as a value, and the record with the value is torn.
+        // A client stores a segment of another log as a value, and the record with the value is
+        // torn.
         MemoryDisk outer = new MemoryDisk();
         Wal wal = Wal.open(outer, 16_384, () -> 77).wal();
         byte[] inner = bytes(disk, LAST).clone();

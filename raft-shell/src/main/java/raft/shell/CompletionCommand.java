@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 final class CompletionCommand implements Runnable {
     /**
      * Replaces a function of picocli's script that looks for the name of a command anywhere in the
-     * line. That fails for 'sim', which is also a value of {@code --cluster}.
+     * line. That search goes wrong for 'sim', which is also a value of {@code --cluster}.
      */
     private static final String COMMAND_COMES_FIRST =
             """

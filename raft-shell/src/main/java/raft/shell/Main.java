@@ -82,8 +82,8 @@ public final class Main implements Runnable {
     }
 
     /**
-     * Returns whether the stream ("in" or "out") is a terminal. The answer comes from the launcher,
-     * because asking in Java is slower.
+     * Returns whether the stream ("in" or "out") is a terminal. The answer comes from the script
+     * {@code ./raft}, because asking in Java is slower.
      */
     static boolean isTerminal(String stream) {
         return Boolean.getBoolean("raft.terminal." + stream);
@@ -157,8 +157,8 @@ public final class Main implements Runnable {
     }
 
     /**
-     * Returns all commands of {@code ./raft}. An error is one sentence on standard error and an
-     * exit status, never a stack trace.
+     * Returns all commands of {@code ./raft}. A failed command prints a message to standard error
+     * and returns an exit status. It prints a stack trace only if RAFT_DEBUG is set.
      */
     static CommandLine commandLine() {
         return commandLine(new Session(Home.histories(), line -> {}));
@@ -213,7 +213,7 @@ public final class Main implements Runnable {
 
     /**
      * @param columns width of the screen
-     * @param sentence width of an error message
+     * @param sentence width at which error messages are wrapped
      */
     private static CommandLine withRules(
             CommandLine commandLine, IntSupplier columns, IntSupplier sentence) {

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Values for completion, by the label of an argument. */
+/** Values for tab completion in the shell, by the label of an argument, such as NODE. */
 public final class Names {
     private static final int RUNS_MAX = 50;
 

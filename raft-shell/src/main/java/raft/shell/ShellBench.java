@@ -89,7 +89,7 @@ final class ShellBench extends Verb {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (repeat < 1 || repeat > 10_000) {
-            throw new UsageException("--repeat is between 1 and 10000");
+            throw new UsageException("--repeat must be between 1 and 10000");
         }
         Path folder = Files.createTempDirectory("raft-bench-shell");
         Map<String, Object> figures = new LinkedHashMap<>();

@@ -148,7 +148,7 @@ final class ShellCommand extends Verb {
                 : Path.of(System.getProperty("user.home", "."), ".raft_history");
     }
 
-    /** Stops the cluster and says where its run is saved. */
+    /** Stops the cluster. In an interactive session, also says where its run is saved. */
     private int leave(int status) {
         Session session = session();
         LiveCluster up = session.clusterOrNull();

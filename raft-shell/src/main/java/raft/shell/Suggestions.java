@@ -15,8 +15,8 @@ final class Suggestions {
     private static final int MOST = 3;
 
     /**
-     * Former names, and names in other tools. An option can map to several names, separated by
-     * spaces; only those that the command has are suggested.
+     * Maps former names, and names from other tools, to the current names. An option can map to
+     * several names, separated by spaces; only those that the command has are suggested.
      */
     private static final Map<String, String> ELSEWHERE =
             Map.ofEntries(
@@ -91,7 +91,8 @@ final class Suggestions {
     private Suggestions() {}
 
     /**
-     * Returns subcommands or options that are one or two typing errors away, nearest first.
+     * Returns subcommands or options that begin with the word or are at most two typing errors
+     * away, nearest first.
      *
      * @param word the word that the user typed
      */

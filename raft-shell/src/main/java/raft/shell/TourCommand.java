@@ -25,7 +25,7 @@ import java.util.Map;
         description = "Take a guided tour, or list all tours.",
         footer = {
             "",
-            "A tour runs on its own simulated cluster, which stays up afterwards.",
+            "A tour replaces the current cluster with a simulated one, which stays up.",
             "",
             "Examples:",
             "  tour",

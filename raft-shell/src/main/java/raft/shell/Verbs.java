@@ -28,9 +28,7 @@ import java.util.stream.Stream;
  * {@code ./raft}. If both have a command of the same name, the verb wins.
  */
 public final class Verbs {
-    /**
-     * The root of each command's name, so that "Usage:" shows what to type at the shell's prompt.
-     */
+    /** Name of the root command, so that "Usage:" shows what to type at the shell's prompt. */
     static final String PROMPT = "raft>";
 
     static final List<Class<?>> ALL =

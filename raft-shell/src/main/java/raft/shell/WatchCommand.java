@@ -162,7 +162,9 @@ final class WatchCommand extends Verb {
         return null;
     }
 
-    /** Returns the path of a recorded run, because the temporary session cannot find it by name. */
+    /**
+     * Replaces a run's name by its path, because the temporary session cannot find runs by name.
+     */
     private String recorded(String word) throws IOException {
         if (word.matches("-?[0-9]+") || Files.exists(Path.of(word))) {
             return word;

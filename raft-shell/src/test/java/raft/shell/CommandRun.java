@@ -80,8 +80,8 @@ final class CommandRun {
     }
 
     /**
-     * Writes a plan that kills a single node after a write, until the workload ends. No client can
-     * overwrite a lost value, so the final reads are certain to miss it.
+     * Writes a plan that kills the only node after 500 ms and keeps it down until the workload
+     * ends. No client can overwrite a lost value, so the final reads are certain to miss it.
      */
     static String killUntilTheEnd(Path folder, String node) throws IOException {
         String plan =

@@ -22,7 +22,7 @@ import java.util.List;
 final class ComposeContainersTest {
     private static final Path EXAMPLE = CommandRun.HOME.resolve("docker/examples/compose");
 
-    /** The lab's own image, which has Perl. Debian's image would need access to a registry. */
+    /** The lab's own image has the Perl that the example needs. Debian's would need a registry. */
     private static String image = "";
 
     @TempDir private Path folder;

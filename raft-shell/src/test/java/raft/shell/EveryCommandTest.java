@@ -34,7 +34,10 @@ import java.util.TreeSet;
 final class EveryCommandTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    /** What to type for each command. Text before the last ";" is preparation. */
+    /**
+     * What to type for each command. Text before the last ";" is preparation. HERE stands for the
+     * test's folder, OWN for the folder of the cluster's run.
+     */
     private static final Map<String, String> TYPED = new LinkedHashMap<>();
 
     static {

@@ -78,8 +78,8 @@ final class ExampleNodeContainersTest {
     }
 
     private JsonNode run(int status, String image, String time, String... faults) throws Exception {
-        // With this seed, half of the time is without faults. These clients keep the rate even if
-        // every request times out.
+        // With this seed, half of the time is without faults. There are enough clients to keep the
+        // rate even if every request times out.
         String options =
                 "--nodes 1 --seed 3151035 --rate 60 --concurrency 20 --image %s --time-limit %s";
         return CommandRun.results(folder, status, options.formatted(image, time), faults);

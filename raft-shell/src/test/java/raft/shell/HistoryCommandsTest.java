@@ -135,7 +135,7 @@ final class HistoryCommandsTest {
         Path kept = root.resolve("kept/small");
         assertThat(execute("why", "latest", "--save", kept.toString())).isEqualTo(1);
         assertThat(out).contains("The operations that matter:").contains("process");
-        // This line has a command to copy, so it must not be wrapped.
+        // The line "To repeat" has a command to copy, so it must not be wrapped.
         assertThat(out.lines())
                 .filteredOn(line -> !line.startsWith("To repeat: "))
                 .allMatch(line -> line.length() <= 80);

@@ -94,7 +94,7 @@ final class NightKilledTest {
     @Test
     void killEndsTheRunningTestAndTheSameCommandResumes() throws Exception {
         Process killed = night();
-        // Wait until the canary is done and the next test is running.
+        // Wait until the canary (a test with a planted bug) is done and the next test runs.
         await(
                 "a test after the canary",
                 () -> !progress().isEmpty() && killed.children().findAny().isPresent());

@@ -52,7 +52,7 @@ final class ReleaseContainersTest {
                 ./raft test --bug L1 --faults partition-leader-alone --time-limit 20s --seed 1
                 ./raft why || true
                 """;
-        // With this option, Java fails if it cannot use the release's cache of loaded classes.
+        // With AOTMode=on, Java fails if it cannot use the release's cache of loaded classes.
         List<String> output =
                 CommandRun.lines(
                         "docker",

@@ -92,7 +92,7 @@ final class ShellContainersTest {
         await(person, "status", Pattern.compile("n\\d +leader").asPredicate());
         assertThat(typed(person, "put x 1", "get x")).contains("ok  x = 1").contains("ok  1");
         assertThat(typed(person, "workload register --rate 50")).contains("in the background");
-        // On a busy machine, a single answer of a node may be late.
+        // On a busy machine, the leader may have missed the last status request.
         typed(person, "wait leader");
         String leader = Objects.requireNonNull(person.cluster().leader()).node();
 

@@ -162,8 +162,8 @@ final class ShellTest {
     }
 
     /**
-     * In a partition, the old leader steps down before a user can type 'status'. So the shell
-     * announces that there are two leaders. A longer election timeout leaves time to look.
+     * The shell announces two leaders, because the old one usually steps down before a user can
+     * type 'status'. A longer election timeout leaves time to look.
      */
     @Test
     void twoLeadersAreAnnouncedAndLongTimeoutsLeaveTimeToLook() {

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Runs a night and a search for seeds on a Swarm of two engines. One engine dies in the middle. The
- * verdicts must be the same as on a single machine.
+ * Starts a nightly run and a search for seeds on a Swarm of two engines. One engine dies in the
+ * middle. The verdicts must be the same as on a single machine.
  */
 @Tag("containers")
 @Tag("apart")

@@ -18,15 +18,16 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Runs one check of one history. It prepares the history, checks each part, combines the outcomes
- * and explains a violation.
+ * Runs one check of one history. It splits the history into independent parts (usually keys),
+ * checks each part, combines the outcomes and explains a violation.
  */
 class Check {
     /**
      * How to check. The tests compare the verdicts of different options.
      *
      * @param traced whether to return a linearization
-     * @param firstWidth width of the first beam; 0 for the default
+     * @param firstWidth number of configurations that the first beam search keeps; 0 for the
+     *     default
      * @param shapes whether to use the faster algorithm for the model's {@link Model.Shape}
      * @param ways the algorithms to use for registers
      * @param confirms whether the general search must confirm what only the register search found
@@ -89,7 +90,10 @@ class Check {
 
     /** One way to decide a part. */
     interface Search {
-        /** Searches until the gauge's turn ends. The next call may continue or start again. */
+        /**
+         * Searches until it has an outcome or its time slice ends. The next call may resume or
+         * restart.
+         */
         Outcome run(Meter.Gauge gauge);
     }
 

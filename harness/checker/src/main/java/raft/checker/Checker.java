@@ -10,7 +10,8 @@ import java.util.List;
  * Decides whether a history is linearizable. That is the case if there is one order of its
  * operations that explains every answer and respects real time: an operation that ended before
  * another began must come first. Operations that ended as {@code info} may be left out. Operations
- * that ended as {@code fail} are always left out, except for some cas; see {@link Preparation}.
+ * that ended as {@code fail} are always left out, except for a cas that found another value; see
+ * {@link Preparation}.
  *
  * <p>The checker first uses the algorithm that fits the model and needs no search. Registers:
  * {@link Rejections}, then {@link UniqueValues}; {@link Texts} turns many key-value histories into
@@ -42,8 +43,8 @@ public final class Checker {
     }
 
     /**
-     * Returns only the verdict, as fast as possible. A violation gets a one-sentence explanation
-     * without events. Use this to check many histories and explain few.
+     * Returns only the verdict, as fast as possible. A violation usually gets only a one-sentence
+     * explanation without events. Use this to check many histories and explain few.
      */
     public static Verdict verdict(History history, Model model, Budget budget) {
         var meter = new Meter(budget, Progress.NONE);
@@ -51,9 +52,10 @@ public final class Checker {
     }
 
     /**
-     * Checks a history and, if it is valid, also returns one linearization. It lists completions,
-     * or invocations of crashed operations, in an order that explains all answers, one key after
-     * the other. This costs more memory than {@link #check}.
+     * Checks a history and, if it is valid, also returns one linearization. The linearization lists
+     * the operations in an order that explains all answers, one key after the other. Each operation
+     * appears as its completion, or as its invocation if its outcome is unknown. This costs more
+     * memory than {@link #check}.
      */
     public static Linearization linearize(History history, Model model, Budget budget) {
         var meter = new Meter(budget, Progress.NONE);

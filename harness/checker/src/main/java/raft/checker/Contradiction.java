@@ -2,7 +2,8 @@ package raft.checker;
 
 /**
  * Why some operations contradict each other. Each comment lists these operations in the order in
- * which {@link Outcome.Impossible#culprits} has them.
+ * which {@link Outcome.Impossible#culprits} has them. -1 stands for an operation that does not
+ * exist.
  */
 enum Contradiction {
     // ---- registers
@@ -69,6 +70,6 @@ enum Contradiction {
     NAMED_ANOTHER_TOKEN,
     /** Two acquires of one holder that got different tokens. */
     GOT_ANOTHER_TOKEN,
-    /** An acquire, and an earlier one with a higher token. */
+    /** An acquire, and an earlier one with a higher or equal token. */
     TOKEN_FELL
 }

@@ -30,8 +30,8 @@ import java.util.PriorityQueue;
  * between two changes, because the earlier change never has a later release time or a later
  * deadline.
  *
- * <p>Crashed changes have no deadline and may be left out. All ranks up to the largest total must
- * be filled.
+ * <p>Crashed changes (those with an unknown outcome) have no deadline and may be left out. All
+ * ranks up to the largest total must be filled.
  */
 final class Counters {
     private static final int NONE = -1;
@@ -43,7 +43,8 @@ final class Counters {
     private final List<HistoryEvent> events;
     private final Meter.Gauge gauge;
     private final int[] kinds;
-    // For reads and changes with an answer: the number of changes up to and including this
+    // For reads, and for changes that returned a total: the number of changes up to and including
+    // this
     // operation.
     private final long[] ranks;
     private final int[] returns;

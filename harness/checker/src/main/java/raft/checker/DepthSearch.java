@@ -21,12 +21,12 @@ import java.util.function.IntFunction;
  * visits a configuration twice. A configuration is a state and the set of placed operations.
  *
  * <p>If many operations overlap, this search often finds an order at once, where {@link
- * GeneralSearch} must keep thousands of configurations. It is slow if a wrong choice leads to a
- * dead end only many operations later.
+ * GeneralSearch} must keep thousands of configurations. This search is slow if a wrong choice leads
+ * to a dead end only many operations later.
  *
- * <p>The reductions are those of {@link GeneralSearch}: a pure operation is placed as soon as it
- * fits, equal operations are placed in the order in which they end, and a crashed operation is
- * placed only if it changes the state.
+ * <p>The reductions are those of {@link GeneralSearch}: a pure operation (one that never changes
+ * the state) is placed as soon as it fits. Equal operations are placed in the order in which they
+ * end. A crashed operation (one with an unknown outcome) is placed only if it changes the state.
  *
  * <p>All operations, including crashed ones, are tried in the order of their invocations. Trying
  * crashed operations last would be much slower: the search would notice only late that it needs the

@@ -23,15 +23,17 @@ import java.util.stream.Collectors;
  * Explains why a part of a history is impossible. It shows the smallest sub-history that it finds
  * in a short time and that is still impossible.
  *
- * <p>Every reduction is sound: if the smaller history is impossible, so is the larger one. An
- * operation keeps its answer, because users compare the explanation with the history.
+ * <p>Every reduction is sound: if the smaller history is impossible, so is the larger one. No
+ * reduction changes an operation's answer, because users compare the explanation with the history.
  *
  * <ul>
  *   <li>The events after the first completion that cannot be explained are cut off. Operations that
  *       complete later become pending.
- *   <li>A pure operation may be dropped. The order of the others stays valid without it.
+ *   <li>A pure operation (one that never changes the state) may be dropped. The order of the others
+ *       stays valid without it.
  *   <li>Register without refused cas: a write or cas may be dropped if no remaining operation needs
- *       its value. No operation reads the register between it and the next write.
+ *       its value. In a valid order, no remaining operation reads the register between that write
+ *       or cas and the next write.
  *   <li>Register without refused cas: a write or cas may also be dropped if its value was written
  *       again in time. The second write must begin after the first has ended, and must end before
  *       any operation begins that needs the value. Other completed writes are never dropped.
@@ -57,7 +59,7 @@ final class Explainer {
     /** Time limit for confirming the smallest sub-history with the general search. */
     private static final double CONFIRM_SECONDS = 1;
 
-    /** The same limit if the search only adds details to the explanation. */
+    /** Time limit for the general search if it only adds details to the explanation. */
     private static final double DETAILS_SECONDS = 0.05;
 
     private final Check check;
@@ -574,15 +576,15 @@ final class Explainer {
         return model.pure().test(check.operation(part, operation));
     }
 
-    /** A read can be impure only because of its answer, which a pending read does not have yet. */
+    /** Returns whether an operation is pure, either with its answer or without one. */
     private boolean pureIfPending(int operation) {
         HistoryEvent invocation = events.get(part.invocations()[operation]);
         return pure(operation) || model.pure().test(Preparation.operation(invocation, null, model));
     }
 
     /**
-     * Returns whether all dropped operations may be dropped: they are pure, or no remaining
-     * operation needs their value.
+     * Returns whether all dropped operations may be dropped: each must be pure or {@link
+     * #unneeded}.
      */
     private boolean sound(Sub larger, Sub smaller) {
         BitSet dropped = (BitSet) larger.in().clone();

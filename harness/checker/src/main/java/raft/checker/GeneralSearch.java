@@ -31,12 +31,12 @@ import java.util.Set;
  * <ul>
  *   <li><em>Eager pure operations</em>: a pure operation is placed as soon as it fits. It changes
  *       no state, so whatever can follow without it can also follow with it.
- *   <li><em>Twins</em>: among equal pending operations, only the one that completes first is
- *       placed. If a linearization places the other one first, the two can be swapped, because both
+ *   <li><em>Twins</em>: among equal pending operations, the one that completes first is placed
+ *       first. If a linearization places the other one first, the two can be swapped, because both
  *       were already invoked.
- *   <li><em>Crashed operations</em> are counted by class, where a class is a set of equal
- *       operations. They are never pending. Each use takes the oldest one of the class. A crashed
- *       operation that would not change the state is not used.
+ *   <li><em>Crashed operations</em> (those with an unknown outcome) are counted by class, where a
+ *       class is a set of equal operations. They are never pending. Each use takes the oldest one
+ *       of the class. A crashed operation that would not change the state is not used.
  * </ul>
  *
  * <p>One more reduction is optional and works only for registers. It uses a crashed operation only
@@ -47,13 +47,13 @@ import java.util.Set;
  * <p>A refused cas is the exception, because a crashed write may have changed the value unobserved
  * at just that moment. If no pending operation explains the refusal, the search tries the latest
  * crashed operations. It also takes the refusal on trust, as if some crashed operation explained
- * it. Trust only allows more, so a dead end still proves a violation. Each configuration remembers
- * whether it needed trust. If a configuration reaches the end without trust, the history is valid;
- * see {@link #trusted}.
+ * it. Trust only allows more orders, so a dead end still proves a violation. Each configuration
+ * remembers whether it needed trust. If a configuration reaches the end without trust, the history
+ * is valid; see {@link #trusted}.
  *
- * <p>With a width, the frontier is a beam: configurations beyond the width are dropped, and {@link
- * #dropped} reports that. A history that is valid under a beam is valid, but a dead end then proves
- * nothing.
+ * <p>If the width is not 0, the frontier is a beam: configurations beyond the width are dropped,
+ * and {@link #dropped} reports that. An order that the beam finds is still valid, but a dead end
+ * after a drop proves nothing.
  */
 final class GeneralSearch {
     /** The return position of an operation that never completes. */
@@ -540,9 +540,9 @@ final class GeneralSearch {
     }
 
     /**
-     * Forgets usages that no configuration refers to, and crashed classes that all configurations
-     * have used up. Otherwise memory would grow forever in a stream in which operations keep
-     * crashing.
+     * Forgets {@link Usages usages} that no configuration refers to, and crashed classes that all
+     * configurations have used up. Otherwise memory would grow forever in a stream in which
+     * operations keep crashing.
      */
     private void compactUsages() {
         int[] used = new int[frontier.count()];

@@ -104,8 +104,8 @@ public final class HistoryGenerator {
     }
 
     /**
-     * Adds a timeout for each crashed operation, as a real client would record it. Generated
-     * histories leave such operations open.
+     * Adds a timeout for each operation that never returns, as a real client would record it.
+     * Operations that began less than {@link #TIMEOUT_NANOS} before the last event stay open.
      */
     public static List<HistoryEvent> withTimeouts(List<HistoryEvent> events) {
         Map<Long, HistoryEvent> last = new HashMap<>();

@@ -20,13 +20,13 @@ import java.util.Map;
  * Checks a history while it is being recorded, or one that is larger than memory.
  *
  * <p>The caller passes the events in order. The checker keeps only what can still matter: the
- * frontier of a beam search for each part, and all events since the oldest operation that is still
- * open. It checks a completion as soon as all operations invoked before it have ended. So it lags
- * behind by the longest open operation.
+ * frontier of a beam search for each part (for example, each key), and all events since the oldest
+ * operation that is still open. It checks a completion as soon as all operations invoked before it
+ * have ended. So it lags behind by the longest open operation.
  *
- * <p>For registers, crashed operations are used only if they are observed, so their number costs
- * nothing; see {@link GeneralSearch}. A read of a value that was certainly overwritten is found at
- * once, without a search; see {@link Overwrites}.
+ * <p>For registers, crashed operations (those with an unknown outcome) are used only if they are
+ * observed, so their number costs nothing; see {@link GeneralSearch}. A read of a value that was
+ * certainly overwritten is found without a search; see {@link Overwrites}.
  *
  * <p>A reported violation is certain. If the beam had to drop configurations, a dead end proves
  * nothing. The verdict is then {@link Verdict.Unknown}, and the recorded history must be checked

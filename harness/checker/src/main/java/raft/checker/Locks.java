@@ -23,8 +23,8 @@ import java.util.Map;
  * it has begun, and each release when it begins. This is the only possible order, so fencing tokens
  * must grow in this order.
  *
- * <p>A crashed release may free the lock as soon as it begins. A crashed acquire would hold the
- * lock forever, so it is left out.
+ * <p>A crashed release (one with an unknown outcome) may free the lock as soon as it begins. A
+ * crashed acquire would hold the lock forever, so it is left out.
  */
 final class Locks {
     private static final int NONE = -1;

@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tells a lost write from a stale read: both return an older value than the one that was written.
+ * Distinguishes a lost write from a stale read. In both cases, a read that follows a write returns
+ * an older value.
  *
  * <p>After a stale read, the new value still exists, but the node that answered did not know it
  * yet. So a write counts as lost only if
@@ -21,7 +22,8 @@ import java.util.Set;
  *   <li>the node that returned the older value was up to date: it had already returned a later
  *       write of another key. That write went through another node and began after the lost write
  *       was acknowledged;
- *   <li>no fault began or ended in between, so the node did not restart with an older state.
+ *   <li>no fault began or ended between these two reads from the node, so the node did not restart
+ *       with an older state.
  * </ul>
  *
  * <p>In a store with one log for all keys, a node that has applied the later write must have

@@ -9,16 +9,18 @@ import java.util.Arrays;
 
 /**
  * Repairs an order of a register's operations. The order respects real time, but it has one kind of
- * flaw: a refused cas may stand at a place where it would have succeeded. The search then reorders
- * a stretch of operations around that place. If that fails, it tries a longer stretch.
+ * flaw: a refused cas may be at a place where it would have succeeded. This class then uses a
+ * search to reorder a stretch of operations around that place. If that fails, it tries a longer
+ * stretch.
  *
  * <p>A stretch may be reordered on its own if the new order respects real time, starts with the
  * value before the stretch and ends with the value after it. All operations outside the stretch
  * stay on the same side of it.
  *
- * <p>The stretch may also take a crashed operation that is not in the order yet, if it began before
- * some operation x in or before the stretch. This respects real time: each operation that follows
- * the stretch ended after x began, and so after the crashed operation began.
+ * <p>The stretch may also take a crashed operation (one with an unknown outcome) that is not in the
+ * order yet, if it began before some operation x in or before the stretch. This respects real time:
+ * each operation that follows the stretch ended after x began, and so after the crashed operation
+ * began.
  */
 final class Mending {
     /**
@@ -93,8 +95,8 @@ final class Mending {
     }
 
     /**
-     * Repairs the order around one refused cas. Returns how many of the given operations this used
-     * up, or 0 if it failed.
+     * Repairs the order around one refused cas. Returns how many operations of the given order the
+     * repair covers, counted from that cas, or 0 if it failed.
      */
     private int mend(int misfit) {
         for (int reach = REACH_FIRST; reach <= REACH_LAST; reach *= 4) {

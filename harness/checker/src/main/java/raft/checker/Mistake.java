@@ -149,8 +149,7 @@ final class Mistake {
     }
 
     /**
-     * Returns the request of a client that tried to write a value and was told that this did not
-     * happen, or null.
+     * Returns the invocation of a failed attempt to write {@code value}, or null if there is none.
      *
      * @param reader an operation on the same key
      */
@@ -174,7 +173,7 @@ final class Mistake {
         return null;
     }
 
-    /** Returns the value that a write or cas asked for. */
+    /** Returns the value that a write or cas tried to write. */
     static Value written(HistoryEvent call) {
         return call.value() instanceof Value.Seq(var pair) && !pair.isEmpty()
                 ? pair.getLast()

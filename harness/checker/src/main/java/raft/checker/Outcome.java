@@ -33,7 +33,7 @@ sealed interface Outcome {
     record Accusation(Verdict.Explanation why) implements Outcome {}
 
     /**
-     * The budget ended.
+     * The budget or the search's turn ended.
      *
      * @param atEvent index in the part's events that the search had reached
      * @param openCount number of operations that were open there

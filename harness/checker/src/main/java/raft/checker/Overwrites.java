@@ -12,9 +12,9 @@ import java.util.Objects;
  * Finds operations that saw an overwritten value of a register, without a search.
  *
  * <p>The caller reports the beginnings and ends of all operations in order. An operation cannot
- * have seen a value if another value was certainly written in between. That is so if all writes of
- * the value had ended before another write or successful cas began, and that one had ended before
- * the operation began.
+ * have seen a value that was certainly overwritten before the operation began. That is so if all
+ * writes of the value had ended before another write or successful cas began, and that write or cas
+ * had ended before the operation began.
  *
  * <p>The table has a limited size, and different values may share a slot. As in a Bloom filter, a
  * collision can hide a contradiction but never invent one.
@@ -23,10 +23,13 @@ final class Overwrites {
     private static final int PLACES_FIRST = 1 << 10;
     private static final int PLACES_MOST = 1 << 18;
 
-    /** By slot: the latest end of a write; 0 if no write has ended. */
+    /** By slot: the position after the latest end of a write; 0 if no write has ended. */
     private long[] lastEnd = new long[PLACES_FIRST];
 
-    /** By slot: the number of writes that have not ended. Crashed writes never end. */
+    /**
+     * By slot: the number of writes that have not ended. Crashed writes (those with an unknown
+     * outcome) never end.
+     */
     private int[] open = new int[PLACES_FIRST];
 
     private long writtenCount;

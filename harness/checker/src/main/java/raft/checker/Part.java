@@ -7,7 +7,8 @@ import raft.checker.history.Value;
  * in the order of their invocations. Reads without an answer are left out, and so are failed
  * operations other than refused cas.
  *
- * @param name what the operations have in common, for example a key; NIL if the model is not split
+ * @param name what the operations have in common, for example a key; NIL if the history is not
+ *     split
  * @param events the invocations and completions in order. The invocation of operation n is 2n, its
  *     completion is 2n + 1
  * @param invocations for each operation, the index of its invocation in the history's events

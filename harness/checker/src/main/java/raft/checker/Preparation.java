@@ -26,7 +26,8 @@ import java.util.Set;
  *   <li>events of faults
  *   <li>failed operations, because they certainly had no effect. A cas that failed because it found
  *       another value is kept, because its refusal says something about the state
- *   <li>pure operations without an answer, because they neither reveal nor change the state
+ *   <li>pure operations (such as reads) without an answer, because they neither reveal nor change
+ *       the state
  * </ul>
  */
 final class Preparation {

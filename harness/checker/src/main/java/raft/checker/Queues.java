@@ -30,19 +30,19 @@ import java.util.Map;
  *       element is present after its enqueue ended and before its dequeue began.
  * </ul>
  *
- * <p>A crashed enqueue counts only if its element was dequeued. A crashed dequeue may have taken
- * any element or none. So there are three steps:
+ * <p>A crashed enqueue (one with an unknown outcome) counts only if its element was dequeued. A
+ * crashed dequeue may have taken any element or none. So there are three steps:
  *
  * <ol>
  *   <li>If there is no violation without the crashed dequeues, the history is valid.
  *   <li>Ignore all elements that no dequeue is known to have taken. If there is still a violation,
  *       the history is not linearizable.
- *   <li>Otherwise assign the crashed dequeues to elements. If b overtook a, then a crashed dequeue
- *       must have taken a, and must have begun before the dequeue of b ended. That is the deadline
- *       of a. Crashed dequeues never end, so they overtake no element, and only their beginnings
- *       matter. So the elements, sorted by deadline, get the dequeues, sorted by beginning. If this
- *       meets all deadlines and leaves no violation, the history is valid. Otherwise a search
- *       decides.
+ *   <li>Otherwise assign the crashed dequeues to elements. If b overtook a (see the FIFO violation
+ *       above), then a crashed dequeue must have taken a, and must have begun before the dequeue of
+ *       b ended. That is the deadline of a. Crashed dequeues never end, so they overtake no
+ *       element, and only their beginnings matter. So the elements, sorted by deadline, get the
+ *       dequeues, sorted by beginning. If this meets all deadlines and leaves no violation, the
+ *       history is valid. Otherwise a search decides.
  * </ol>
  */
 final class Queues {

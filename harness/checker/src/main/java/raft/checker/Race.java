@@ -33,7 +33,8 @@ final class Race {
     /**
      * The outcome of a part.
      *
-     * @param general whether the outcome is from a search that uses no shortcut
+     * @param general whether the outcome is from a search that works for any model, not from an
+     *     algorithm for one kind of model
      */
     record Judged(Part part, Outcome outcome, boolean general) {}
 
@@ -93,7 +94,7 @@ final class Race {
         return contests.stream().map(contest -> contest.judged).filter(Objects::nonNull).toList();
     }
 
-    /** Decides one part again, without shortcuts for the model. */
+    /** Decides one part again, using only the searches that work for any model. */
     Outcome confirm(Part part) {
         contests.add(new Contest(part));
         search(true);

@@ -19,7 +19,8 @@ import java.util.SplittableRandom;
  * object; each operation takes effect at a random moment between its invocation and its completion.
  *
  * <p>A mistake can be planted: one operation runs on a copy of the object that has missed the
- * latest changes, like a replica that lags behind. Most of these histories are violations.
+ * latest changes, like a replica that lags behind. The history is then often a violation, but not
+ * always.
  */
 public final class RandomHistories {
     /**

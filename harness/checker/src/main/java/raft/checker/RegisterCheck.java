@@ -19,7 +19,8 @@ final class RegisterCheck {
     /**
      * The algorithms to use; the tests compare them.
      *
-     * @param sweepEvery number of completions between two sweeps of the crashed operations
+     * @param sweepEvery number of completions after which the search again drops the crashed
+     *     operations that it has used up
      */
     record Ways(
             boolean rejections, boolean unique, boolean beams, boolean relaxed, int sweepEvery) {
@@ -89,7 +90,7 @@ final class RegisterCheck {
         return furthestOf(whole(search(future, 0, false, traced)));
     }
 
-    /** Searches once with a beam of the first width. If it gets stuck, that proves nothing. */
+    /** Searches once with a beam of the base width. If it gets stuck, that proves nothing. */
     Outcome beam() {
         return whole(search(RegisterSearch.Future.of(part), baseWidth, false, traced));
     }
@@ -224,8 +225,9 @@ final class RegisterCheck {
      * another write, or where the register already has its value. A negative entry ~n of {@code
      * order} is the hidden write n; see {@link RegisterSearch}.
      *
-     * <p>This respects real time. The search hid the write at such a place after its invocation, so
-     * all operations after the latest such place ended after that invocation.
+     * <p>The result respects real time. The search hid the write at one such place, after the write
+     * began. The latest such place is no earlier, so no operation after it ended before the write
+     * began.
      */
     private int[] withHidden(int[] order) {
         var result = new IntList(order.length);

@@ -52,15 +52,18 @@ final class RegisterSearch {
     /** Dominance compares a configuration with at most this many others. */
     private static final int PAIRWISE_MOST = 2048;
 
-    /** With fewer classes of crashed operations, a sweep does not pay off. */
+    /**
+     * With fewer classes (sets of equal crashed operations), {@link #sweepCrashed} does not pay
+     * off.
+     */
     private static final int SWEPT_FROM = 16;
 
     /** {@link #forget} does nothing until {@link #usages} needs at least this much memory. */
     private static final long FORGET_FROM_BYTES = 1 << 20;
 
     /**
-     * Mask for the register's value in a row's first word. The upper half of that word says which
-     * crashed operations were used.
+     * Mask for the register's value in the first word of a row (an encoded configuration). The
+     * upper half of that word says which crashed operations were used; see {@link Usages}.
      */
     private static final long STATE_ONLY = (1L << 32) - 1;
 
@@ -709,8 +712,9 @@ final class RegisterSearch {
     }
 
     /**
-     * Adds {@link #row} to a set. In a beam, rows that differ only in the crashed operations used
-     * count as one. The first row is kept, because it usually used the fewest.
+     * Adds {@link #row} to a set. After {@link #restore} without {@code apart}, rows that differ
+     * only in the crashed operations used count as one. The first row is kept, because it usually
+     * used the fewest.
      */
     private void keep(RowSet set, @Nullable Placed trace) {
         if (!set.add(row, 0, trace)

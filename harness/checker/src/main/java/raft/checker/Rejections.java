@@ -18,14 +18,14 @@ final class Rejections {
     static @Nullable Outcome of(RegisterPart part) {
         int[] events = part.part().events();
         int valueCount = part.valueCount();
-        // For each value: the producer that ends last, among those invoked so far.
+        // For each value: its producer (write or cas) that ends last, among those invoked so far.
         int[] lastEnding = new int[valueCount];
         Arrays.fill(lastEnding, NONE);
         // The completed producer that was invoked last, and the last one of another value.
         int latest = NONE;
         int latestOther = NONE;
-        // For each operation: the last producer of another value that had completed when it was
-        // invoked.
+        // For each operation: the latest producer that ended before the operation began and
+        // produced another value than the operation needs.
         int[] latestAtCall = new int[part.operationCount()];
         for (int event : events) {
             int operation = event >> 1;

@@ -63,7 +63,10 @@ final class SampleObject {
         return copy;
     }
 
-    /** Returns the functions that clients call; some are there twice to be called more often. */
+    /**
+     * Returns the functions that clients call; some are repeated so that they are called more
+     * often.
+     */
     List<String> functions() {
         return switch (kind) {
             case "register" -> List.of("read", "write");

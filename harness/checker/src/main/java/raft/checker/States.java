@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The states and operations that a general search has met, as consecutive numbers. It also
- * remembers the model's steps, so that each is computed only once (Knossos' memo).
+ * The states and operations that a general search has met, as consecutive numbers. Equal operations
+ * form a class and share a number. This object also remembers the model's steps, so that each is
+ * computed only once (Knossos' memo).
  */
 final class States {
     /** A step that is impossible. */
@@ -27,10 +28,10 @@ final class States {
     /** Rough memory cost of a state with its table entry, measured for short texts and lists. */
     private static final int STATE_BYTES = 200;
 
-    /** Rough memory cost of each element of a state that is copied with every change. */
+    /** Rough memory cost of each element of a state; every new state copies the elements. */
     private static final int ELEMENT_BYTES = 50;
 
-    /** Number of elements that are copied in about the time of one elementary step. */
+    /** Number of elements that are copied in about the time of one step of the {@link Meter}. */
     private static final int ELEMENTS_A_STEP = 16;
 
     /**

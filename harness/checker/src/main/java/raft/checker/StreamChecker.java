@@ -37,7 +37,10 @@ public final class StreamChecker {
     private static final int EVENT_BYTES = 400;
     private static final int EXPLAINED_EVENTS_MOST = 400_000;
 
-    /** Number of events to keep after the dead end, because they may have helped to find it. */
+    /**
+     * Number of events to keep after the dead end (the event that the search could not explain).
+     * The proof of the violation may need them.
+     */
     private static final int EVENTS_AFTER = 2_000;
 
     private static final int RELATED_MOST = 40;
@@ -290,7 +293,7 @@ public final class StreamChecker {
                 ? new Verdict.Explanation(
                         why.summary()
                                 + " (Each successful cas is treated as a write here. That can"
-                                + " only hide a violation.)",
+                                + " hide a violation but never invent one.)",
                         why.events(),
                         why.operations(),
                         why.deadEnd())
@@ -444,8 +447,8 @@ public final class StreamChecker {
     }
 
     /**
-     * Returns an explanation with all events that contain the unexplained value, and the latest
-     * events.
+     * Returns {@code found} with the {@code related} events added: the first events that contain
+     * the unexplained value.
      */
     private static Verdict.Explanation related(
             Verdict.Explanation found, List<HistoryEvent> related) {

@@ -33,7 +33,7 @@ final class Texts {
     private final List<HistoryEvent> events;
     private final Meter.Gauge gauge;
 
-    /** By text: the append that adds it, or {@link #PUT}. */
+    /** For each text: the append that adds it, or {@link #PUT} if a put writes it. */
     private final Map<String, Integer> pieces = new HashMap<>();
 
     private final Map<String, Integer> putValues = new HashMap<>();
@@ -58,7 +58,10 @@ final class Texts {
         return texts.collect() ? texts.register() : null;
     }
 
-    /** Collects the texts that clients added and put. Returns false if they are ambiguous. */
+    /**
+     * Collects the texts that clients added and put. Returns false if they are ambiguous, if a
+     * value is not a text, or if the part has a cas.
+     */
     private boolean collect() {
         for (int i = 0; i < part.operationCount(); i++) {
             gauge.check();

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts how often a configuration has used each class of crashed operations. A usage is an id for
- * one list of such counts; usage 0 means that nothing was used. A thousand crashed writes of the
- * same value cost no more than one, because they are counted and not kept as pending operations.
+ * Counts how often a configuration has used each class (set of equal crashed operations). A usage
+ * is a number that stands for one list of such counts; usage 0 means that nothing was used. A
+ * thousand crashed writes of the same value cost no more than one, because they are counted and not
+ * kept as pending operations.
  *
  * <p>If values are unique, there are as many classes as crashed operations, and two usages usually
  * differ only in the latest classes. So a usage keeps its counts in chunks. A new usage copies the

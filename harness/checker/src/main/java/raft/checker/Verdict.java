@@ -27,10 +27,11 @@ public sealed interface Verdict {
      *
      * @param summary one or more sentences that name the operations which contradict each other.
      *     Numbers of operations and events are indexes in the history
-     * @param events the events of the smallest impossible sub-history that was found, in order. An
-     *     operation without a completion here crashed, or had not ended at the last of these events
+     * @param events the events of the smallest impossible sub-history that was found, in order. If
+     *     an operation's completion is missing, its outcome is unknown (it crashed), or it had not
+     *     ended at the last of these events
      * @param operations the same sub-history by operation, in the order of the invocations
-     * @param deadEnd where a search of that sub-history ends; null if it was not searched
+     * @param deadEnd where a search of that sub-history gets stuck; null if it was not searched
      */
     record Explanation(
             String summary,

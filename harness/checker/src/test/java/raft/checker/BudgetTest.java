@@ -54,7 +54,7 @@ class BudgetTest {
         }
     }
 
-    /** The histories are so wide that only the budget can end the search. */
+    /** The histories have so many concurrent operations that only the budget can end the search. */
     @Test
     void generalSearchEndsInTime() {
         for (Model model : Samples.models()) {
@@ -116,7 +116,10 @@ class BudgetTest {
         return changed;
     }
 
-    /** A search that is cut short has tried only some of the orders. That is no proof. */
+    /**
+     * A search that is cut short has tried only some of the orders, so it must not report a
+     * violation.
+     */
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
     void aValidHistoryIsNeverCalledWrongWhereverTheSearchEnds(Model model) {

@@ -57,8 +57,8 @@ class CorpusTest {
         assertThat(verdict).isInstanceOf(Verdict.Violation.class);
         Verdict.Explanation why = ((Verdict.Violation) verdict).explanation();
         HistoryEvent last = why.events().getLast();
-        // In the corpus, each operation without a completion has its own process. So the numbers
-        // may differ from those in the description.
+        // In the corpus, each operation without a completion has its own process. So process
+        // numbers may differ from those in the description.
         assertThat(words)
                 .as("the operation that nothing can explain")
                 .containsPattern(

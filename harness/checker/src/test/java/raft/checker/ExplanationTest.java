@@ -27,7 +27,8 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Tests the explanations of violations: true, in plain words, and as small as the reductions allow.
+ * Tests the explanations of violations: true, in plain words, and as small as {@link Explainer} can
+ * make them.
  */
 class ExplanationTest {
     private static final int SHOWN_MOST = 12;
@@ -43,7 +44,8 @@ class ExplanationTest {
         try (Stream<Path> files = Files.list(Path.of("../../histories/corpus/bad"))) {
             return files.sorted().toList().stream()
                     .filter(file -> file.toString().endsWith(".jsonl"))
-                    // In violations from test runs, one answer names dozens of operations. The size
+                    // In violations from test runs, one answer can depend on dozens of operations.
+                    // The size
                     // of their explanations depends on the available time.
                     .filter(file -> !file.getFileName().toString().matches("(sim|docker)-.*"))
                     .map(f -> DynamicTest.dynamicTest(f.toString(), () -> explains(f)));
@@ -154,7 +156,7 @@ class ExplanationTest {
         return verdict instanceof Verdict.Violation;
     }
 
-    /** Ends each crashed operation as info, before its process continues. */
+    /** Adds an info event wherever a process starts an operation while its previous one is open. */
     private static List<HistoryEvent> wellFormed(List<HistoryEvent> part) {
         Map<Long, HistoryEvent> open = new HashMap<>();
         List<HistoryEvent> events = new ArrayList<>();
@@ -226,7 +228,7 @@ class ExplanationTest {
                 .startsWith(
                         "Lost write of key 3: 397 was acknowledged, but 55 s later n1 returned the"
                                 + " older 382, and nobody ever read 397.");
-        // Without the read of key 4, n1 may only be behind.
+        // Without the read of key 4, n1 might just be lagging.
         events.subList(known, known + 4).clear();
         assertThat(summary(events))
                 .startsWith(

@@ -33,7 +33,7 @@ class FuzzTest {
         return Long.getLong("raft.fuzz.seed", System.nanoTime());
     }
 
-    /** Returns all models, or only those in -Draft.fuzz.models, which splits a nightly test. */
+    /** Returns all models, or only those in -Draft.fuzz.models. Use it to split a nightly test. */
     static List<Model> models() {
         List<String> named = List.of(System.getProperty("raft.fuzz.models", "").split(","));
         return Samples.models().stream()
@@ -55,8 +55,9 @@ class FuzzTest {
     }
 
     /**
-     * Some errors in reductions only show with more open operations than brute force can handle.
-     * Here the general search is the reference, because it uses no reductions for registers.
+     * Reductions are rules that let a search skip orders. Some bugs in them show only with more
+     * open operations than brute force can handle. Here the general search is the reference,
+     * because it uses no reductions for registers.
      */
     @Test
     void reducedSearchesAgreeWithTheGeneralOneOnWideHistories() {

@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
 class LiveCheckerTest {
     private static final long MEMORY_BYTES = 256L << 20;
 
-    /** On small histories of every model, a certain verdict must agree with brute force. */
+    /** On small histories of every model, every verdict but unknown must agree with brute force. */
     @Test
     void agreesWithBruteForceWhereItIsCertain() {
         for (Model model : Samples.models()) {
@@ -42,8 +42,8 @@ class LiveCheckerTest {
     }
 
     /**
-     * The live checker applies a crashed operation only if another operation observes its effect.
-     * That must not cause false violations.
+     * The live checker applies a crashed operation (one with an unknown outcome) only if another
+     * operation observes its effect. That must not cause false violations.
      */
     @Test
     void neverAccusesWideValidHistories() {
@@ -114,7 +114,10 @@ class LiveCheckerTest {
         assertThat(behindMost).isLessThan(5_000);
     }
 
-    /** With twenty processes and crashes, a beam of width 64 fails on each of these histories. */
+    /**
+     * The beam search must be wide enough: if it keeps only 64 configurations, it gives up on each
+     * of these histories.
+     */
     @Test
     void followsManyProcessesWithCrashedOperations() {
         for (int seed = 1; seed <= 4; seed++) {

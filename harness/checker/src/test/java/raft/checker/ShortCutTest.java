@@ -32,7 +32,10 @@ class ShortCutTest {
                 .toList();
     }
 
-    /** Only a third of the samples have unique values, and some of these have crashed dequeues. */
+    /**
+     * The required counts are low: only a third of the samples have unique values, and some of
+     * these have dequeues with an unknown outcome.
+     */
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
     void decideManySmallHistories(Model model) {
@@ -56,7 +59,10 @@ class ShortCutTest {
         }
     }
 
-    /** Refused cas operations make this hard: the order must be repaired in many places. */
+    /**
+     * Refused cas operations make this hard: {@link UniqueValues} ignores them at first, and must
+     * then repair its order in many places.
+     */
     @ParameterizedTest(name = "{0} processes, {1} crashed")
     @CsvSource({"3, 0", "10, 0", "60, 0", "3, 0.3", "10, 0.05", "60, 0.01"})
     void decideRegistersWithUniqueValues(int concurrency, double crashShare) {

@@ -37,7 +37,7 @@ class StreamCheckerTest {
 
     @TempDir private Path folder;
 
-    /** On small histories of every model, a certain verdict must agree with brute force. */
+    /** On small histories of every model, every verdict but unknown must agree with brute force. */
     @Test
     void agreesWithBruteForceWhereItIsCertain() throws IOException {
         for (Model model : Samples.models()) {
@@ -57,8 +57,8 @@ class StreamCheckerTest {
     }
 
     /**
-     * If operations have crashed, the checker may accept a refused cas without checking it. That
-     * must not cause wrong verdicts.
+     * If some operations have an unknown outcome, the checker may accept a refused cas without
+     * checking it. That must not cause wrong verdicts.
      */
     @Test
     void agreesWithTheGeneralSearchOnWideHistoriesWhereItIsCertain() throws IOException {
@@ -82,8 +82,8 @@ class StreamCheckerTest {
     }
 
     /**
-     * With twenty processes and crashes, every beam fails sooner or later. The stale read must
-     * still be found.
+     * With twenty processes and crashes, the beam search gives up sooner or later, whatever its
+     * width. The stale read must still be found.
      */
     @Test
     void findsAStaleReadAmongManyCrashedOperations() throws IOException {

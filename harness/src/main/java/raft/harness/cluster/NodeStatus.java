@@ -8,7 +8,7 @@ import java.util.List;
  * The status that a node reports.
  *
  * @param reachable false if the node did not answer; the other fields are then empty
- * @param role "leader", "follower", "candidate", "pre-candidate", or "" if unknown
+ * @param role usually "leader", "follower", "candidate" or "pre-candidate"; "" if unknown
  * @param leader the leader according to this node
  * @param voters voters of the committed configuration according to this node; empty if unknown
  * @param clock the clocks of its process, or null if unknown

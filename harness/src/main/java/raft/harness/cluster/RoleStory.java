@@ -6,7 +6,10 @@ import java.util.List;
 
 /** Explains a node's role with the changes that all nodes reported: votes, elections, timeouts. */
 public final class RoleStory {
-    /** One sentence, without a full stop, and when it happened on that node's clock. */
+    /**
+     * One sentence, without a full stop, and its time on the clock of the node that reported the
+     * change.
+     */
     public record Line(long millis, String words) {}
 
     private RoleStory() {}

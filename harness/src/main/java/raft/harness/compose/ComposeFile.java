@@ -29,8 +29,9 @@ import java.util.stream.Stream;
  * The services of a Compose file: those that are tested, and those that they depend on.
  *
  * <p>Compose itself reads the file, so variables, anchors and included files work. The result is a
- * second file for one run. It differs from the user's only where the lab needs control: each tested
- * service joins the network of its pod, never restarts automatically, and gets new volumes.
+ * second file for one run. It differs from the user's only where the lab needs control. For
+ * example, each tested service joins the network of its pod, never restarts automatically, and gets
+ * new volumes.
  */
 final class ComposeFile {
     /**
@@ -72,7 +73,8 @@ final class ComposeFile {
      * Reads a file.
      *
      * @param services names of the services to test; empty for all
-     * @param port the port that clients use; null for the first one that a service publishes
+     * @param port the port that clients use; null for the first one that a service publishes or
+     *     exposes
      * @throws IOException if these services cannot be tested as they are; the message is one
      *     sentence
      */
@@ -286,7 +288,7 @@ final class ComposeFile {
             entries = service.putObject(mapping);
             present.forEach(entries::put);
         }
-        // Compose replaces variables again when it reads the new file.
+        // Escape $, because Compose replaces variables again when it reads the new file.
         more.forEach((key, value) -> entries.put(key, value.replace("$", "$$")));
     }
 

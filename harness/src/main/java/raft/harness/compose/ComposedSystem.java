@@ -51,7 +51,7 @@ public final class ComposedSystem implements SystemUnderTest, Deployment {
      *
      * @param services names of the services to test; empty for all
      * @param port the port that clients use; null for the first one that a service publishes
-     * @param client gets operations as JSON lines
+     * @param client the user's client program, which receives operations as JSON lines
      * @param leader a URL or a command that says whether a node is the leader, or null
      * @throws IOException if these services cannot be tested; the message is one sentence
      */
@@ -136,7 +136,7 @@ public final class ComposedSystem implements SystemUnderTest, Deployment {
         return leader == null ? programs : new LedClients(programs, leader, nodes);
     }
 
-    /** Clients that wait until there is a leader. */
+    /** Clients whose {@code awaitAnswers} also waits until there is a leader. */
     private record LedClients(
             SystemClients programs, LeaderQuestion leader, Map<String, InetSocketAddress> nodes)
             implements SystemClients {

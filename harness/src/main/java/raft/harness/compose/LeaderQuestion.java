@@ -118,7 +118,8 @@ final class LeaderQuestion {
 
     /**
      * Returns the node's answer. If it takes longer than {@code patienceMillis}, the previous
-     * answer is used, so a slow command works too. The result never fails.
+     * answer is used if it is recent, so a slow command works too. Errors give an answer with an
+     * unknown role.
      */
     synchronized CompletableFuture<Answer> ask(
             HttpClient http, String node, InetSocketAddress address, long patienceMillis) {

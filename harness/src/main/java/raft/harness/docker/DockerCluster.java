@@ -34,8 +34,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A cluster of one to nine nodes. Each node has its own pod of two containers. The pods share a
- * network that belongs only to this run.
+ * A cluster of one to nine initial members, and up to nine spare nodes. Each node has its own pod
+ * of two containers. The pods share a network that belongs only to this run.
  *
  * <p>Methods that start something return at once; the results arrive through {@link #poll}.
  *

@@ -172,7 +172,7 @@ public final class Doctor {
         }
     }
 
-    /** Checks which limits control groups support, according to the engine. */
+    /** Checks the support for CPU, memory and disk limits, and the machine's memory and cores. */
     private void limits(Info info) {
         boolean second = "2".equals(info.getCGroupVersion());
         boolean quota = Boolean.TRUE.equals(info.getCpuCfsQuota());
@@ -218,7 +218,10 @@ public final class Doctor {
                 "memory",
                 enough ? State.OK : State.MISSING,
                 false,
-                (available >> 20) + " MB available; five nodes need " + (MEMORY_BYTES_MIN >> 20),
+                (available >> 20)
+                        + " MB available; five nodes need "
+                        + (MEMORY_BYTES_MIN >> 20)
+                        + " MB",
                 enough ? "" : "./raft test --nodes 3, or end other programs");
         Integer cores = info.getNCPU();
         add(

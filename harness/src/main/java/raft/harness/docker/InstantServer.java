@@ -31,9 +31,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * A server for measuring the harness, not a store. It speaks the client protocol on a loopback port
- * and answers every request at once from a map in memory. No system under test can be faster, so
- * the throughput against this server is the limit of the harness.
+ * A fake store for measuring the speed of the harness. It speaks the client protocol on a loopback
+ * port and answers every request at once from a map in memory. No system under test can be faster,
+ * so the throughput against this server is the limit of the harness.
  *
  * <p>One thread serves all connections, to leave the shared processors to the harness. Each map
  * operation is atomic, so the server is linearizable and its histories are valid.

@@ -7,7 +7,7 @@ package raft.harness.faults;
  * @param kind label of its kind, for example "partition-leader-alone"
  */
 public record ActiveFault(long id, String kind, FaultAction action) {
-    /** The kind of a change of members that a user makes in the shell. */
+    /** The {@code kind} of a membership change that a user makes in the shell. */
     public static final String MEMBERSHIP_CHANGE = "membership-change";
 
     /** Returns whether this is a user's change of members, which is never healed. */

@@ -113,8 +113,8 @@ record Among(List<String> order, int voterCount) {
 
     /**
      * Arranges the voters in a ring. Each node hears only the bare majority around it, which
-     * includes itself. If this majority is an even number, it cannot be symmetric, so some links
-     * are cut in only one direction.
+     * includes itself. If this majority has an even size, the node cannot be in its middle, so some
+     * links are cut in only one direction.
      */
     FaultAction ring() {
         List<Link> cut = new ArrayList<>();

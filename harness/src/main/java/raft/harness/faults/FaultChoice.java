@@ -30,7 +30,8 @@ public record FaultChoice(List<Request> requests) {
      * @param kinds the kinds from which a plan may choose
      * @param recipes the recipes from which a plan may choose, in their usual order
      * @param insisted whether the run needs a proven fault of this request even if the cluster
-     *     skips them all. This is false for "all", which means everything that the cluster supports
+     *     skips all its faults. This is false for "all", which means everything that the cluster
+     *     supports
      */
     public record Request(
             String label, Set<FaultKind> kinds, List<Recipe> recipes, boolean insisted) {

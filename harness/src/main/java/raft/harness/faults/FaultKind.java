@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * the same nodes whenever the plan is replayed. Kinds that target the leader wait until a leader is
  * elected. A program under test may never report a leader; then these kinds use the first node of
  * the order. Minorities and majorities are counted among the committed voters if these are known.
- * Members that do not vote belong to the last side.
+ * In a partition, members that do not vote stay with the voters that were not selected.
  */
 // The annotation is needed because a functional interface cannot say that its functions are pure.
 @SuppressWarnings("ImmutableEnumChecker")
@@ -251,7 +251,7 @@ public enum FaultKind {
         MEMBERSHIP(1),
         RAFT(1);
 
-        /** The default families: every cluster supports them, and they found the most bugs. */
+        /** The default families: nearly all systems support them, and they found the most bugs. */
         public static final List<Family> USUAL = List.of(PARTITION, KILL, PAUSE);
 
         /**
@@ -314,7 +314,7 @@ public enum FaultKind {
     /**
      * Returns the action for the current state of the cluster.
      *
-     * @param chosen the node to select first
+     * @param chosen decides which node is selected first
      * @param order all members, in the order that the plan contains
      * @param view what is known about the cluster
      * @param parameters values from {@link #complete}

@@ -19,12 +19,12 @@ import java.util.stream.Collectors;
  * The faults that a run injects, and when. The plan is created from the seed before the run and
  * saved with it. It can be replayed or edited.
  *
- * <p>A generated plan divides the run into slots. A slot has either a {@link Recipe} or a single
- * fault, which a fault of another request may overlap. It ends with a time without faults. Every
- * request gets at least one slot, even in a short run; the other slots are distributed by weight. A
- * family's first slot has a single fault. If the family has recipes, most of its further slots get
- * one. Kinds that prefer the leader are chosen most often, because isolated and paused leaders
- * found the most real bugs.
+ * <p>A generated plan divides the run into slots. Every {@link Request} of the user gets at least
+ * one slot, even in a short run; the other slots are distributed by weight. A slot has either a
+ * {@link Recipe} or a single fault, which a fault of another request may overlap. The last part of
+ * each slot has no faults. A family's first slot has a single fault. If the family has recipes,
+ * most of its further slots get one. Kinds that prefer the leader are chosen most often, because
+ * isolated and paused leaders found the most real bugs.
  */
 public record FaultPlan(List<PlannedFault> faults) {
     public static final FaultPlan NONE = new FaultPlan(List.of());

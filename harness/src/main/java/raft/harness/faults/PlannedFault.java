@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * One fault of a plan.
  *
  * @param id unique in the plan, ≥ 1
- * @param target the node that it selects first
+ * @param target the node that the fault prefers when it picks its nodes
  * @param trigger the event that starts it
  * @param startMillis start time since the workload began; with a trigger, the earliest start
  * @param until the event that ends it
@@ -52,7 +52,7 @@ public record PlannedFault(
         }
     }
 
-    /** Creates a fault that selects the kind's own target and ends at {@code endMillis}. */
+    /** Creates a fault that has the kind's default target and ends at {@code endMillis}. */
     public PlannedFault(
             long id,
             FaultKind kind,
@@ -130,7 +130,7 @@ public record PlannedFault(
     /**
      * A fault as it is written in a file. Missing fields have their default values.
      *
-     * @param target see {@link Target}; the kind's own target if null
+     * @param target see {@link Target}; the kind's default target if null
      * @param trigger see {@link Trigger#parse}; "time" if null
      * @param until same format as {@code trigger}
      * @param order the order of the nodes; all members if null

@@ -90,8 +90,9 @@ public enum Recipe {
      * node that was never away.
      *
      * <p>With three nodes, the second follower must win, because the first one lacks entries. The
-     * old leader is alone while both followers are away. It keeps the writes that it receives then,
-     * so it is usually elected again when the second follower returns.
+     * old leader is alone while both followers are away. It still appends the writes that it
+     * receives, so its log is the longest. It is therefore usually elected again when the second
+     * follower returns.
      */
     private static Step[] staleLeader(FaultKind one, FaultKind leader) {
         return new Step[] {

@@ -6,8 +6,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The node that a fault selects first. All targets except {@link #ANY} and {@link #LEADER} avoid
- * nodes that another fault keeps away, if possible.
+ * The node that a fault prefers when it picks the nodes to affect. All targets except {@link #ANY}
+ * and {@link #LEADER} avoid nodes that are away, if possible. A node is away while a fault keeps it
+ * from working with a majority.
  */
 public enum Target {
     /** The first node in the plan's random order. */

@@ -19,7 +19,7 @@ public sealed interface Trigger {
         }
     }
 
-    /** A leader of a newer term is seen. */
+    /** A leader is seen whose term is higher than all terms seen before the wait began. */
     record LeaderElected() implements Trigger {
         @Override
         public String toString() {

@@ -12,7 +12,7 @@ import java.util.Set;
  * @param voters voters of the committed configuration; if it is empty, all members count as voters
  * @param away nodes that an active fault keeps from working with a majority
  * @param rejoined nodes that were away and returned, most recent first
- * @param behind nodes that have not caught up, the furthest behind first
+ * @param behind all members, sorted so that the one furthest behind comes first; may be empty
  */
 public record View(
         @Nullable String leader,

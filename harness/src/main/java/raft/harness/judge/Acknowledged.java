@@ -15,7 +15,7 @@ import java.util.List;
  * and terms never decrease from one index to the next (Leader Completeness, §5.4).
  *
  * <p>This complements the linearizability check: it names the cause, and it also finds losses that
- * no client read.
+ * no read revealed.
  */
 public final class Acknowledged {
     private static final int LINES_MAX = 5;
@@ -24,7 +24,7 @@ public final class Acknowledged {
     private Acknowledged() {}
 
     /**
-     * Returns one sentence for each contradiction, at most {@value #LINES_MAX}.
+     * Returns one violation for each contradiction, at most {@value #LINES_MAX}.
      *
      * @param history the history of a system that reports the term and log index of each write
      * @param startMillis when the history began, on the clock of {@link Judgment#millis}

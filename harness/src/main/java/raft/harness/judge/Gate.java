@@ -25,8 +25,8 @@ public record Gate(String name, boolean passed, String words) {
     private static final double RATE_SHARE_MIN = 0.5;
 
     /**
-     * Minimum share of operations that the system must have decided. Below it, the run hardly shows
-     * how the system behaves.
+     * Minimum share of operations that the system must have decided: they succeeded, or their
+     * comparison failed. Below this share, the run hardly shows how the system behaves.
      *
      * <p>Generated plans leave some time without faults, and no run of a correct system fell below
      * 40 %. A plan that prevents a majority nearly all the time also fails the gate, because it
@@ -159,7 +159,7 @@ public record Gate(String name, boolean passed, String words) {
                         .toList();
         List<RunRecord.FaultRecord> proven =
                 faults.stream().filter(RunRecord.FaultRecord::wasInstalled).toList();
-        // Any node will do for "partition", but not for "partition-leader-alone".
+        // A request such as "partition-leader-alone" is not met if no leader was ever seen.
         boolean missedLeader =
                 record.leaderChanges().isEmpty()
                         && FaultKind.forLeader().containsAll(request.kinds());

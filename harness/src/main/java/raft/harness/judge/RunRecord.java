@@ -28,8 +28,8 @@ import java.util.function.Predicate;
  */
 public final class RunRecord {
     /**
-     * One fault from the plan to its end. Times are nanoseconds since the workload began, or -1 if
-     * that step was not reached yet.
+     * The progress of one planned fault, from injection to healing. Times are nanoseconds since the
+     * workload began, or -1 if that step was not reached yet.
      */
     public static final class FaultRecord {
         public final PlannedFault planned;
@@ -206,8 +206,8 @@ public final class RunRecord {
     }
 
     /**
-     * Completes the record at the end of the run. If nothing succeeded after the heal, the time
-     * since the last success counts as unavailable.
+     * Completes the record at the end of the run. If nothing succeeded after the last heal, the
+     * time since the last success counts as unavailable.
      */
     public void ended(long nanos) {
         totalNanos = nanos;
@@ -402,7 +402,7 @@ public final class RunRecord {
         return firstOkNanos;
     }
 
-    /** Returns how long the workload ran before the heal. */
+    /** Returns how long the workload ran before the final phase. */
     public long workloadNanos() {
         return workloadNanos;
     }

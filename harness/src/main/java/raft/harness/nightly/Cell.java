@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * One cell of the test matrix.
  *
- * @param faults names of fault families joined by "+", or "none", or "all"
+ * @param faults names of fault families, kinds or recipes joined by "+", or "none", or "all"
  * @param cluster "docker" or "sim"
  */
 public record Cell(String workload, String faults, String cluster, int nodes) {

@@ -41,7 +41,7 @@ public final class NightPage {
     /**
      * Writes the index.html of a night, and updates the page that lists all nights.
      *
-     * @param now what is running, or null if the night has ended
+     * @param now what is running, or null if the night has ended or was stopped
      */
     static void write(
             Path root,
@@ -82,8 +82,8 @@ public final class NightPage {
         if (now != null) {
             notice(
                     String.format(
-                            "%s (since %s UTC). Reload this page to see more. If that was long"
-                                    + " ago, the night was interrupted.",
+                            "%s (since %s UTC). Reload this page to see more. If that time"
+                                    + " is long past, the night was interrupted.",
                             now, now.since().toString().substring(11, 16)));
         }
         summary.problems().forEach(this::notice);
@@ -171,7 +171,7 @@ public final class NightPage {
         body.append("</details></section>");
     }
 
-    /** Adds tests of one combination that did not pass for the same reason. */
+    /** Adds tests of one combination that did not pass. Shows only the reason of the first test. */
     private void finding(String title, List<NightRun> same) {
         NightRun first = same.getFirst();
         body.append("<div class=\"finding\"><h3>").append(Html.verdict(first.verdict(), true));
@@ -339,7 +339,7 @@ public final class NightPage {
         body.append("</tbody></table></div></section>");
     }
 
-    /** Returns a label. A canary is fine if its bug was found. */
+    /** Returns a test's verdict as HTML. A canary shows whether its bug was found. */
     private static String verdict(NightRun run) {
         if (!run.isCanary()) {
             return Html.verdict(run.verdict(), true);

@@ -85,7 +85,10 @@ final class NightResults {
         return options.canaries().stream().allMatch(this::found) ? "found" : "pending";
     }
 
-    /** Returns the duration of the last test on this kind of cluster, or else the time limit. */
+    /**
+     * Returns the duration of the last test on this kind of cluster, or else {@link
+     * NightOptions#timeMillis}.
+     */
     double expectedSeconds(String cluster) {
         return runs.reversed().stream()
                 .filter(run -> run.cluster().equals(cluster) && !run.isCanary())

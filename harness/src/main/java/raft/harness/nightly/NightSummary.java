@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /**
  * The results of a night, saved in summary.json and compared with later nights.
  *
- * @param verdict the worst one: violation, then error, then unknown, then too little evidence
+ * @param verdict the worst {@link Outcome} of the tests. A problem of the night counts as an error,
+ *     and an incomplete night as too little evidence
  * @param night the name of the night's folder
  * @param source what was tested, for example "commit 1a2b3c4", or "" if unknown
  * @param finished false if the night still runs or was interrupted

@@ -11,9 +11,9 @@ import java.util.List;
 /**
  * Deletes data of nightly tests that is no longer needed.
  *
- * <p>Canaries and tests that were not valid are always kept completely, and so is the first valid
- * test of each cell. The other valid tests keep only their parameters, plan and results. Old nights
- * keep only their summary, the canaries and the tests that were not valid.
+ * <p>Canaries and tests that were not valid are always kept completely. The first valid test of
+ * each cell also stays complete; the other valid tests lose their history, node logs and report. In
+ * old nights, the runs of all valid tests except canaries are deleted.
  */
 public final class Retention {
     private static final List<String> THIN =

@@ -266,7 +266,7 @@ final class ClientLane implements NodeLink.Owner {
         follow(op, next, "", op.node, term, logIndex);
     }
 
-    /** Handles an attempt that ended without an answer. */
+    /** Handles an attempt that was neither completed nor refused. */
     private void failed(Pending op, Ending ending, String detail, @Nullable String node) {
         follow(op, op.conversation.failed(ending), detail, node, 0, 0);
     }
@@ -305,7 +305,7 @@ final class ClientLane implements NodeLink.Owner {
     private void end(Pending op, Outcome outcome) {
         Completion.Operation completion = outcome.of(op.invocation);
         if (completion.type() == HistoryEvent.Type.INFO) {
-            // An unknown outcome ends the process. Its successor has a new number and new
+            // An unknown outcome ends the client process. Its successor has a new number and new
             // connections.
             closeLinks();
         }
@@ -315,8 +315,9 @@ final class ClientLane implements NodeLink.Owner {
 
     /**
      * Closes the connection that an operation waited for, because a late reply could be mistaken
-     * for the next one. A handshake in progress continues, so that the next operation can use the
-     * connection. On an overloaded machine, starting again each time would keep all clients out.
+     * for the reply to the next request. A handshake in progress continues, so that the next
+     * operation can use the connection. On an overloaded machine, no client could connect if each
+     * timeout restarted the handshake.
      */
     private void stopWaiting(Pending op, long now) {
         NodeLink link = links.get(op.node);

@@ -1,9 +1,9 @@
 package raft.harness.protocol;
 
 /**
- * The session of one client process with the store. The process runs one operation at a time, so
- * when it starts the next one, all earlier ones have been answered. The lowest open sequence number
- * is therefore always the current one.
+ * The session of one client process with the store. The process runs one operation at a time, so it
+ * never waits for an earlier answer. A request's {@code lowestOpen} is therefore always its own
+ * sequence number.
  */
 public final class ClientSession {
     private long id;

@@ -48,8 +48,7 @@ public final class Conversation {
 
     /**
      * @param session the session of the client process
-     * @throws IllegalArgumentException if the protocol has no such operation; the message is one
-     *     clause
+     * @throws IllegalArgumentException if the protocol has no such operation
      */
     public Conversation(Invocation invocation, ClientSession session) {
         this.session = session;
@@ -98,7 +97,8 @@ public final class Conversation {
     public Next refused(Refusal reason) {
         boolean registering = request() instanceof Request.Session.Register;
         return switch (reason) {
-            // A session repeats the result of the first attempt that arrived, so this is final.
+            // In a session, this is also the result of any earlier attempt. Without one, an
+            // unanswered attempt may have succeeded.
             case WRONG_TYPE ->
                     end(retry == Retry.BLINDLY && uncertain ? Ending.UNKNOWN : Ending.REFUSED);
             case SESSION_EXPIRED -> {

@@ -37,7 +37,8 @@ public final class LibrarySystem implements SystemUnderTest {
 
     /**
      * @param definition the folder with the image's Dockerfile
-     * @param library its name in Maven Central, GROUP:ARTIFACT; the artifact is the system's name
+     * @param library the library's name in Maven Central, GROUP:ARTIFACT; the artifact is the
+     *     system's name
      * @param version the version that runs if the user chooses none
      * @param cannot the faults that the library does not promise to survive, each with the reason
      */

@@ -117,8 +117,8 @@ public final class ProtocolSystem implements SystemUnderTest {
 
     @Override
     public boolean serves(String function) {
-        // A server refuses the functions that it lacks. The run's gates then report that none of
-        // these requests succeeded.
+        // A server refuses the operations that it lacks. If the workload needs one, the run ends as
+        // "not enough evidence".
         return true;
     }
 }

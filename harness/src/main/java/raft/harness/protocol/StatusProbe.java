@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Asks nodes for their status, log and transitions. Every request has a timeout, so a node that
- * hangs does not block the caller.
+ * Asks nodes for their status, Raft log and transitions (changes of state). Every request has a
+ * timeout, so a node that hangs does not block the caller.
  */
 public final class StatusProbe implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -178,9 +178,9 @@ public final class StatusProbe implements AutoCloseable {
     }
 
     /**
-     * Reads the transitions after the last known one. Numbers start again when a node restarts, so
-     * the last known transition is requested once more. If it does not come back unchanged, the
-     * node has restarted, and all its transitions are new.
+     * Reads the transitions after the last known one. A node numbers its transitions from 1 after
+     * each restart, so the last known transition is requested once more. If it does not come back
+     * unchanged, the node has restarted, and all its transitions are new.
      */
     private CompletableFuture<List<Transition>> transitionsSince(
             String node, InetSocketAddress address, Transition last, long timeoutMillis) {

@@ -37,8 +37,7 @@ public final class Translation {
      * Returns the request for an operation. The operation is on a versioned register if the value
      * of a read or write is a pair, or if the new value of a compare-and-set is a pair.
      *
-     * @throws IllegalArgumentException if the protocol has no such request; the message is one
-     *     clause
+     * @throws IllegalArgumentException if the protocol has no such request
      */
     public static Request request(Invocation invocation) {
         Bytes key = key(invocation.key());
@@ -191,7 +190,7 @@ public final class Translation {
         };
     }
 
-    /** Returns the owner of a lock: the client process. A new client has a new process number. */
+    /** Returns the name under which a client process holds locks. */
     private static Bytes owner(long process) {
         return Bytes.ofText("p" + process);
     }

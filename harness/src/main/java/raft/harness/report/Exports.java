@@ -17,7 +17,8 @@ import java.util.Locale;
 import java.util.TreeSet;
 
 /**
- * Exports histories to the trace events of Chrome and Perfetto.
+ * Exports histories as trace events for Chrome and Perfetto. An event's number is its position in
+ * the {@link HistoryIndex}.
  *
  * <p>Callers pass whole operations, that is, both the invocation and its completion; {@link
  * #wholeOperations} adds missing halves.

@@ -76,13 +76,13 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
         return (reason + requirement(rule)).endsWith(words);
     }
 
-    /** Returns the text to append to the sentence about a broken rule, or "". */
+    /** Returns what a rule requires, to be appended to a sentence; "" if there is no such text. */
     private static String requirement(String rule) {
         String requirement = RaftRules.requirement(rule);
         return requirement.isEmpty() ? "" : ". " + requirement;
     }
 
-    /** Returns the node that gave the last answer. */
+    /** Returns the node that gave the last successful answer up to the violation, or "". */
     private static String answerer(Counterexample why) {
         return why.events().reversed().stream()
                 .filter(event -> event.type() == HistoryEvent.Type.OK)

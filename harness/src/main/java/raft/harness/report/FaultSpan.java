@@ -16,7 +16,8 @@ import java.util.Map;
  *
  * @param name kind and number, for example "kill-leader #3"
  * @param action what was requested, for example "kill n2"
- * @param status "installed" (proven), "skipped", "indeterminate", or "asked" if there was no answer
+ * @param status "installed" (proven), "skipped", "indeterminate", or "asked" if the history has no
+ *     result of the injection
  * @param evidence proof that the fault was active
  * @param healed whether the end of the fault was proven too
  * @param healEvidence proof that the fault is gone

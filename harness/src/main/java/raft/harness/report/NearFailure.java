@@ -25,7 +25,7 @@ final class NearFailure<T> {
 
     void add(T item, long micros) {
         if (micros > failureMicros) {
-            // Items after the failure use free space, or replace up to a quarter of the others.
+            // Once full, drop the oldest items until a quarter of all are from after the failure.
             if (kept.size() >= countMax && afterCount >= countMax / 4) {
                 endsEarly = true;
                 return;

@@ -28,8 +28,9 @@ import java.util.stream.Stream;
  *
  * @param id the node's name
  * @param roles the node's roles; each one lasts until the next
- * @param changes votes and changes of the log near the failure, as the node reported them
- * @param logs lines of the node's log whose time is known
+ * @param changes votes and changes of the Raft log near the run's failure, as the node reported
+ *     them
+ * @param logs lines of node.log whose time is known
  * @param clock how far the node's clock was off
  */
 record NodeLane(
@@ -185,8 +186,8 @@ record NodeLane(
         private final List<Role> samples = new ArrayList<>();
         private final List<Offset> clock = new ArrayList<>();
 
-        // Start of the run in the UTC time of the logs. Each sample that has both times gives one
-        // estimate.
+        // Start of the run in the UTC time of the logs. Each line of status.jsonl that has both
+        // the run's time and UTC gives one estimate.
         private final List<Long> beginUtcMicros = new ArrayList<>();
 
         Reading(Path runFolder, String id, Consumer<String> problems) {
@@ -271,8 +272,9 @@ record NodeLane(
         }
 
         /**
-         * Combines what the node reported with what the harness saw. Samples show whether the node
-         * answered. They show its role only until the node itself reports one.
+         * Combines what the node reported with what the harness saw. The harness's status samples
+         * show whether the node answered. They show its role only until the node itself reports
+         * one.
          */
         private List<Role> roles(List<Change> changes) {
             List<Role> roles = new ArrayList<>();

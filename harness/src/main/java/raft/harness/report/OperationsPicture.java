@@ -29,7 +29,7 @@ public final class OperationsPicture {
     private final int[] at;
 
     /**
-     * @param to the number of the completion, or -1 if there is none
+     * @param to position of the completion in {@code events}, or -1 if the outcome is unknown
      */
     private record Operation(long process, int from, int to, char close, String label) {}
 

@@ -10,20 +10,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The content of results.json, which the summary prints. Times are in the unit of their name and
- * count from the start of the workload.
+ * The content of results.json, which the summary prints. Times are in the unit of their name.
+ * Points in time count from the start of the workload.
  *
  * @param verdict {@link Outcome#label}
  * @param operations number of client operations that were started
  * @param seconds from the first operation to the end of the final reads
- * @param secondsToFirstOperation from the start of this process; -1 if there was no operation
+ * @param secondsToFirstOperation from the start of the harness's JVM; -1 if there was no operation
  * @param run the run's folder
  * @param system name and version of the system under test, for example "etcd 3.5.16"; if the
  *     version is unknown, the name of the image or null
  * @param explanation which operations contradict each other; null unless there is a violation
  * @param counterexample the smallest impossible part of the history that was found, as history
  *     lines; null unless there is a violation
- * @param reasons broken rules, errors, and why the check gave up; failed gates are in {@code gates}
+ * @param reasons broken rules, errors, and why the check gave up; unmet conditions for enough
+ *     evidence are in {@code gates}
  * @param brokenRules all broken rules except linearizability, with their times
  * @param linearizability the checker's own verdict, before the gates are applied: "valid",
  *     "violation", "unknown" or "not-checked"

@@ -127,9 +127,7 @@ public final class RunList {
         return found;
     }
 
-    /**
-     * Searches subfolders for runs. It does not open the runs' own folders, which are the majority.
-     */
+    /** Searches subfolders for runs. To save time, it does not search inside a run's folder. */
     private void find(Path folder, String prefix, int depth, Set<String> known, List<Found> found)
             throws IOException {
         List<Path> below = new ArrayList<>();

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One run in a list of runs. Values that the run's files do not contain are "" or -1.
+ * One run in a list of runs. Values that the run's files do not contain are "", null, 0 or -1.
  *
  * @param name folder relative to the folder of all runs, for example "register/20261124T021912-5"
  * @param stamp sizes and times of the run's files; a cached summary is valid while they are the

@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
- * Explains in one or two sentences how a node came to be wrong: which node was the leader, and what
- * kept the node from knowing it.
+ * Explains in a few sentences how a node came to be wrong: which node was the leader, and what kept
+ * the node from knowing it.
  */
 final class Situation {
     /**
@@ -114,7 +114,7 @@ final class Situation {
                 : newest.node + " had replaced " + node + " as leader " + since + " earlier.";
     }
 
-    /** Returns what kept a node from hearing the others, as a clause, or "". */
+    /** Returns which fault kept a node from talking to the others, as a clause, or "". */
     private String hindrance(String node, long nanos) {
         for (FaultSpan fault : faults) {
             boolean over = fault.healedNanos() >= 0 && fault.healedNanos() < nanos;

@@ -18,7 +18,7 @@ import java.util.Map;
  * @param latencies for each kind of operation and outcome that occurred
  * @param errors how often each error occurred, most frequent first
  * @param overlappedShare share of operations that began while another one was running, 0 to 1
- * @param gaps times without any success, longest first, at most ten
+ * @param gaps periods of 100 ms or more without any success, longest first, at most ten
  * @param keyCount number of different keys
  * @param processCount number of different client processes
  */

@@ -17,7 +17,7 @@ public final class Summary {
     private Summary() {}
 
     /**
-     * Returns the lines to print. The verdict comes near the end, before the run's folder and the
+     * Returns the lines to print. The verdict comes near the end, before the report's path and the
      * command to repeat the run.
      */
     public static List<String> lines(Results results) {

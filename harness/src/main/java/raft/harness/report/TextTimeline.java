@@ -165,7 +165,10 @@ public final class TextTimeline {
         return ended.type() == Type.OK ? ']' : '!';
     }
 
-    /** Returns an operation in a few characters, for example "w 3=364" or "c 3=364→373". */
+    /**
+     * Returns an operation in a few characters, for example "w 3=364" (write 364 to key 3) or "c
+     * 3=364→373" (compare-and-set).
+     */
     static String brief(HistoryEvent asked, @org.jspecify.annotations.Nullable HistoryEvent ended) {
         HistoryEvent learnt = ended != null && ended.type() == Type.OK ? ended : null;
         Value value = (learnt == null ? asked : learnt).value();

@@ -150,7 +150,7 @@ public final class Interpreter {
 
     /**
      * Faults whose start time has passed, but which still wait for their trigger or for a leader.
-     * The value is the {@link ClusterState#mark} at the start time.
+     * The value is the {@link ClusterState#mark} taken at the start time: only later events count.
      */
     private final Map<PlannedFault, Long> armed = new LinkedHashMap<>();
 
@@ -173,7 +173,10 @@ public final class Interpreter {
     /** Ids of the faults that were proven so late that they stay active longer than planned. */
     private final Set<Long> extended = new HashSet<>();
 
-    /** The {@link ClusterState#mark} for the end of each active fault, by id. */
+    /**
+     * The {@link ClusterState#mark} taken at each injection, by id. Only later events end the
+     * fault.
+     */
     private final Map<Long, Long> untilMarks = new HashMap<>();
 
     /** The last time at which an injection or a heal was in progress. */
@@ -367,7 +370,7 @@ public final class Interpreter {
 
     /**
      * Observes the members until all have applied the same log. This happens soon, because clients
-     * no longer write. Nodes that do not report a hash are not waited for.
+     * no longer write. Returns after the first observation if no node reports a hash of its state.
      */
     private void compareStates() throws InterruptedException {
         long deadlineNanos = now() + STATES_PATIENCE_NANOS;
@@ -569,8 +572,8 @@ public final class Interpreter {
     }
 
     /**
-     * Returns whether an active fault waits for the event that ends it. An event of a fault that is
-     * still waiting to start does not count.
+     * Returns whether an active fault waits for the event that ends it. Returns false if that event
+     * comes from another fault that has not started yet.
      */
     private boolean awaitsItsEnd(PlannedFault fault) {
         return !fault.until().equals(Trigger.TIME)
@@ -622,7 +625,9 @@ public final class Interpreter {
         }
     }
 
-    /** Returns whether the fault aims at a leader that can never be known. */
+    /**
+     * Returns whether the fault targets the leader, but this cluster cannot tell which node leads.
+     */
     private boolean isWithoutAim(PlannedFault fault) {
         return fault.target() == Target.LEADER && !cluster.whyNoLeader().isEmpty();
     }

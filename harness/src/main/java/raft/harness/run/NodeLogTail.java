@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Reads the nodes' logs, {@code nodes/ID/node.log}, while the nodes still write them. */
 final class NodeLogTail {
-    /** If the nodes log more than this between two reads, the oldest lines are left out. */
+    /** If a node logs more than this between two reads, its oldest lines are left out. */
     private static final int BYTES_MAX = 4 << 20;
 
     private final Path nodes;

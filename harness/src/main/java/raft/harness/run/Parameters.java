@@ -15,8 +15,8 @@ import java.util.List;
  * @param image the node's container image, or null for our own node
  * @param bin the user's program, or null if the run does not use {@code --bin}
  * @param plantedBug id of the planted bug, or null for the correct node
- * @param faults fault families, in the order of the command line
- * @param logFailures patterns of log lines that count as violations, besides the usual ones
+ * @param faults the requested fault families, kinds and recipes, in the order of the command line
+ * @param logFailures patterns of log lines that count as violations, in addition to crash reports
  * @param planFile file that the fault plan came from, or null if it was generated from the seed
  * @param repeat the exact command that repeats the run
  * @param versions versions of Java, the operating system and this program

@@ -50,8 +50,8 @@ public final class PlanFile {
     }
 
     /**
-     * Reads a plan for a cluster of {@code nodes}. The {@code order} of a fault may also name the
-     * spare node ({@link FaultPlan#spareBeside}).
+     * Reads a plan for a cluster of {@code nodes}. The node list of a fault ({@code order}) may
+     * also name the spare node ({@link FaultPlan#spareBeside}).
      *
      * @throws IOException with one sentence that names the file and the problem
      */

@@ -55,7 +55,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * One run from parameters to results: folder, cluster, interpreter, check, gates.
+ * Runs one test: creates its folder, starts the cluster, runs the {@link Interpreter}, checks the
+ * history, and checks that the run tested enough ({@link Gate}).
  *
  * <p>If a step fails, everything recorded so far is still kept and judged, and the cluster is
  * removed. A later failure never hides a violation.
@@ -282,7 +283,8 @@ public final class TestRun {
 
     /**
      * Generates the plan. Faults that this cluster does not support are reported and left out. If
-     * the user insisted on such a fault, it stays in the plan, so that the run shows it as skipped.
+     * the user asked for such a fault by name, it stays in the plan, so that the run shows it as
+     * skipped.
      */
     private void drawPlan(Cluster cluster) throws IOException {
         Set<FaultKind> aimed = FaultKind.forLeader();
@@ -461,7 +463,7 @@ public final class TestRun {
     }
 
     private List<Gate> gates() {
-        // A shrunk run tests little on purpose. It only asks whether one failure still occurs.
+        // A minimised run tests little on purpose. It only asks whether one failure still occurs.
         if (workload.isShrunk()) {
             return Gate.ofFinalPhase(record);
         }

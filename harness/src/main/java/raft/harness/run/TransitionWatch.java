@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Collects the changes that nodes report during a run, saves them with {@link TransitionFile}, and
- * checks Raft's rules on them. Nodes that report nothing are not checked.
+ * Collects the state changes (transitions) that nodes report during a run, saves them with {@link
+ * TransitionFile}, and checks Raft's rules on them. Nodes that report nothing are not checked.
  */
 final class TransitionWatch implements AutoCloseable {
     private static final long TIMEOUT_MILLIS = 2_000;

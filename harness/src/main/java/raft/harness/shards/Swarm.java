@@ -236,7 +236,7 @@ public final class Swarm implements AutoCloseable {
 
     private static boolean isLost(Task task, Set<String> down) {
         return switch (state(task)) {
-            // COMPLETE is lost too: results() has already failed to get its results.
+            // A COMPLETE task is lost too: results() found no results in its log.
             case COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> true;
             default -> down.contains(String.valueOf(task.getNodeId()));
         };
@@ -260,8 +260,8 @@ public final class Swarm implements AutoCloseable {
     }
 
     /**
-     * Returns the last line that a failed container has printed, or the engine's error if there is
-     * none.
+     * Returns the last line that a failed container printed. If it printed nothing, returns the
+     * engine's error.
      */
     private String reason(Task task, Path log) throws IOException, InterruptedException {
         if (state(task) == TaskState.FAILED || state(task) == TaskState.COMPLETE) {

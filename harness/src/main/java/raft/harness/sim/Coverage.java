@@ -12,8 +12,8 @@ import java.util.Map;
  * Counts which situations the runs have reached. Not thread-safe.
  *
  * <p>Each delivered message belongs to a cell. A cell combines the receiver's role, the kind of
- * message, and one value each of {@link Term}, {@link Logs} and {@link DiskState}. In addition,
- * each {@link Sometimes} is counted.
+ * message, and one value each of {@link Term}, {@link Logs} and {@link DiskState}. Rare situations
+ * ({@link Sometimes}) are counted separately.
  *
  * <p>Some cells can never be reached. For example, a leader never receives AppendEntries of its own
  * term. So use the cell counts only to compare sets of faults. To find gaps, use the list of

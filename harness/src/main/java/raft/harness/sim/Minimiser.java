@@ -16,8 +16,9 @@ import java.util.function.UnaryOperator;
 /**
  * Minimises a failing scenario by delta debugging (Zeller, Hildebrandt 2002).
  *
- * <p>It removes faults, disturbances, operations and nodes, and shortens the rest. It keeps each
- * change after which the same rule still breaks.
+ * <p>It removes faults, random disturbances (such as lost messages), operations and nodes. It also
+ * shortens the remaining faults and the run. It keeps each change after which the same rule still
+ * breaks.
  */
 public final class Minimiser {
     private static final long SHORTEST_NANOS = 200_000_000L;
@@ -29,9 +30,9 @@ public final class Minimiser {
     private final Consumer<Scenario> progress;
 
     /**
-     * @param failure the failure to keep: the minimised run must break the same rule. A failure
-     *     during the run must not move into the liveness phase after it, because time travel cannot
-     *     go there.
+     * @param failure the failure to keep: the minimised run must break the same rule. If the rule
+     *     broke during the run, it must still break there. Time travel cannot reach the liveness
+     *     check that follows the run.
      * @param seconds maximum real time to spend
      * @param progress receives each smaller scenario that still fails
      */
@@ -224,7 +225,7 @@ public final class Minimiser {
         Scenario small = now;
         long fine = 0;
         // A run may fail although a longer one passes, so this search may miss the shortest run.
-        // But its result always fails.
+        // But the scenario that it returns always fails.
         while (small.runNanos() - fine > SHORTEST_NANOS && inTime()) {
             Scenario shorter = small.lasting((fine + small.runNanos()) / 2);
             if (fails(shorter)) {

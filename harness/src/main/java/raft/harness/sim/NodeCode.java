@@ -41,8 +41,8 @@ public final class NodeCode {
     private static final String WORLD = WORLD_PACKAGE + "SimCluster";
 
     /**
-     * Packages that are loaded separately for each variant: the code under test, and the package
-     * that uses its classes.
+     * Packages that are loaded separately for each variant: the code under test, and the harness
+     * packages that use its classes.
      */
     private static final List<String> OWN_PACKAGES =
             List.of(

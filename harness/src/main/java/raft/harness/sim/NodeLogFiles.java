@@ -28,8 +28,8 @@ import java.util.TreeMap;
  * Writes what simulated nodes do to the run's folder: {@code nodes/ID/node.log}, {@code raft.jsonl}
  * and {@code messages.jsonl}.
  *
- * <p>The formats are the same as for real clusters. The time stamps count from 1970, not from
- * today, so a repeated run writes the same files.
+ * <p>The first two have the same formats as for real clusters. The time stamps count from 1970, not
+ * from today, so a repeated run writes the same files.
  */
 public final class NodeLogFiles implements SimulatedCluster.NodeLog {
     private static final DateTimeFormatter TIME =

@@ -230,9 +230,9 @@ public record Scenario(
     }
 
     /**
-     * Picks the kinds of faults. At least one of the usual families is included, because they find
-     * the most bugs. Each of the other families is included in a third of the seeds. Every family
-     * gets the same share of faults, however many kinds it has.
+     * Picks the kinds of faults. At least one of the default families (partition, kill, pause) is
+     * included, because they find the most bugs. Each of the other families is included in a third
+     * of the seeds. Every family gets the same share of faults, however many kinds it has.
      */
     private static List<FaultKind> kinds(long draw) {
         int usual = 1 + Keyed.below(draw, 7);

@@ -47,7 +47,9 @@ public final class ScenarioFile {
             List<PlannedFault.Line> faults,
             @Nullable List<Step> script) {}
 
-    /** Key and value as plain JSON: null, number, text, boolean, or a list of these. */
+    /**
+     * An operation of the script. Its key and value are null, a number, text, a boolean or a list.
+     */
     record Step(long nanos, long process, String f, @Nullable Object key, @Nullable Object value) {}
 
     /**

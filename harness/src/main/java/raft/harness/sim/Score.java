@@ -19,10 +19,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Measures the detection score.
+ * Measures the detection score: how many planted bugs the simulator finds.
  *
- * <p>Each planted bug runs with one seed after another until something detects it. Each benign edit
- * also runs with many seeds; a report about it would be a false alarm.
+ * <p>Each planted bug runs with one seed after another until something detects it. Benign edits,
+ * which keep the node correct, also run with many seeds; a report about one is a false alarm.
+ * "Edit" means a planted bug or a benign edit.
  */
 public final class Score {
     private static final long RUN_MILLIS = 60_000;
@@ -39,7 +40,7 @@ public final class Score {
      * @param rule name of the rule that the edit broke, or "" if nothing was found
      * @param words what happened, or why the edit was not tried
      * @param seed a seed that detected the edit, or 0
-     * @param seedCount number of seeds; 0 if the edit was not tried
+     * @param seedCount number of seeds that were run; 0 if the edit was not tried
      * @param seconds processor time, without the time for minimising the run
      * @param operationCount operations in the minimised failing run; -1 if there is none, or if its
      *     operations could not be listed
@@ -187,7 +188,7 @@ public final class Score {
             service.add(
                     Service.waits(count, result.faults()),
                     rightWaits.computeIfAbsent((long) count, Score::rightWaits));
-            // All edits share the runs of the correct node, so their time does not count.
+            // The correct node's runs are shared, so their time does not count for this edit.
             start += cpuNanos() - before;
             Service.Worse worse = count % COMPARED_EVERY_SEEDS == 0 ? service.worse() : null;
             if (worse != null) {

@@ -130,8 +130,8 @@ public final class SelfCheck {
     }
 
     /**
-     * Entry point of the second JVM. The arguments are a scenario file and, optionally, a planted
-     * bug and its sources.
+     * Entry point of the second JVM. The arguments are a scenario file and, optionally, the file of
+     * a planted bug and the root of the node's sources.
      */
     public static void main(String[] args) throws IOException {
         NodeCode code =

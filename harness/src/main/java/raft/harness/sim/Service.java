@@ -51,8 +51,9 @@ final class Service {
     record Worse(long seed, String words) {}
 
     /**
-     * Returns the waits in a run. Faults with parameters appear twice, with and without them: some
-     * bugs show only with an extreme value, and others need all faults of a kind to be noticed.
+     * Returns the waits in a run. A fault with parameters appears twice, under its kind alone and
+     * under its kind plus parameters: some bugs show only with an extreme value, and others need
+     * all faults of a kind to be noticed.
      */
     static List<Wait> waits(long seed, List<FaultRecord> faults) {
         List<Wait> waits = new ArrayList<>();

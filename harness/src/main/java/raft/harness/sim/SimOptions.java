@@ -139,7 +139,8 @@ public record SimOptions(
     }
 
     /**
-     * Picks from the seed which disturbances are on, and how strong they are.
+     * Picks from the seed which disturbances (such as lost messages or slow fsyncs) are on, and how
+     * strong they are.
      *
      * <p>Many slight disturbances find different bugs than a single severe one.
      */
@@ -220,7 +221,7 @@ public record SimOptions(
         if (upkeep.leaseDriftPercent < 0) {
             return this;
         }
-        // This keeps (1 + d) / (1 - d) below 1 + driftPercent / 100.
+        // With d = driftPpm / 10^6, (1 + d) / (1 - d) stays below 1 + driftPercent / 100.
         int driftPpm = driftPercent * 950_000 / (200 + driftPercent);
         return with(
                 network,
@@ -240,7 +241,7 @@ public record SimOptions(
     }
 
     /**
-     * Returns options that test the log when only single nodes lose power.
+     * Returns options that stress the log, for runs whose only faults are power losses.
      *
      * <p>Entries are large and segments small. So an entry may be too large for a segment, and a
      * follower that was down receives many entries in one message. Snapshots are frequent enough
@@ -428,7 +429,10 @@ public record SimOptions(
                 otherUpkeep);
     }
 
-    /** Random numbers in a fixed order. Adding one at the end does not change the others. */
+    /**
+     * Random numbers in a fixed order. Picking one more at the end does not change the earlier
+     * ones.
+     */
     private static final class Draw {
         private final long seed;
         private long count;

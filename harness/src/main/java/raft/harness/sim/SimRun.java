@@ -42,7 +42,8 @@ public final class SimRun {
      * @param digest fingerprint of all events
      * @param simulatedNanos duration of the run in virtual time
      * @param history what the clients saw
-     * @param coverage what the run reached; null if the run failed to start or was aborted
+     * @param coverage the situations that the run reached; null if the run failed to start or was
+     *     aborted
      * @param faults what the planned faults did
      * @param afterRun whether a safety rule broke only in the liveness phase after the run
      */

@@ -62,15 +62,18 @@ public interface SimulatedCluster extends Cluster, SelfChecking {
      */
     void nodeLog(NodeLog log);
 
-    /** Returns what was reached so far. This is the cluster's own object, not a copy. */
+    /**
+     * Returns the situations that the run has reached so far. This is the cluster's own object, not
+     * a copy.
+     */
     Coverage coverage();
 
     /**
      * Heals all faults after the workload and checks liveness.
      *
-     * <p>The cluster must elect a leader, reach the same state on all nodes, serve clients, and
-     * keep its term. Then a random minority is killed, and the remaining nodes must agree and serve
-     * clients again. Each failure is added to {@link #brokenRules}.
+     * <p>A cluster of our nodes must elect a leader, reach the same state on all nodes, serve
+     * clients, and keep its term. Then a random minority is killed, and the remaining nodes must
+     * agree and serve clients again. Each failure is added to {@link #brokenRules}.
      */
     void demandLiveness() throws InterruptedException;
 }

@@ -29,7 +29,8 @@ public interface Steppable extends SimulatedCluster {
      * @param timeNanos when it happens, in virtual time
      * @param node where it happens; null if it does not concern a single node
      * @param from the sender if this is a message, otherwise null
-     * @param cause number of the event that caused it; 0 if the cause came from outside
+     * @param cause number of the event that caused it; 0 if the cause came from outside the
+     *     simulation
      * @param what description in words
      */
     record Occurrence(

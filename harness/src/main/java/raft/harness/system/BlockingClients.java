@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Clients for a system whose Java library blocks. The author of a driver writes a {@link Session}
- * with one blocking call per operation. This class does the rest.
+ * Clients for a system whose Java library blocks. To test such a system, implement a {@link
+ * Session} with one blocking call per operation. This class does the rest.
  *
  * <p>Every client process has its own session, which is opened before its first operation. Every
  * operation runs on its own thread and ends at the latest when its timeout expires, even if the
@@ -57,7 +57,7 @@ public final class BlockingClients implements SystemClients {
             throw new RequestException(Ending.NOT_SUPPORTED, "cas");
         }
 
-        /** Deletes a key. Succeeds if the key does not exist. */
+        /** Deletes a key. Also succeeds if the key does not exist. */
         default void delete(String key) throws Exception {
             throw new RequestException(Ending.NOT_SUPPORTED, "delete");
         }

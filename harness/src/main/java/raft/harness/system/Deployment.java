@@ -43,7 +43,7 @@ public interface Deployment {
      * Names and labels of one run in the engine.
      *
      * @param engine address of the engine
-     * @param prefix first part of all names; the run's network is called {@code PREFIXnet}
+     * @param prefix first part of all names; the run's network is called {@code prefix + "net"}
      * @param labels labels to put on everything that the run creates, so that cleanup finds it
      * @param environment extra environment variables for every node
      */

@@ -12,14 +12,14 @@ public sealed interface ImageSource {
     record NodeJar(Path jar) implements ImageSource {}
 
     /**
-     * An image that is built from a folder if it is missing. Its {@code Dockerfile} must begin with
-     * {@code ARG BASE} and {@code FROM ${BASE}} (Debian's essential packages), or with {@code ARG
-     * JAVA} and {@code FROM ${JAVA}} (the same with a Java runtime).
+     * An image that is built from a folder, unless the engine already has that image. Its {@code
+     * Dockerfile} must begin with {@code ARG BASE} and {@code FROM ${BASE}} (Debian's essential
+     * packages), or with {@code ARG JAVA} and {@code FROM ${JAVA}} (the same with a Java runtime).
      *
      * <p>If the folder has a program {@code prepare}, it runs first, on this machine. Its argument
      * is an empty folder, where it puts the files that the Dockerfile copies, so no container needs
-     * network access. The first line of its output must say what it used. If it fails, the last
-     * line of its standard error must say why.
+     * network access. The first line of its output must name the software and version that it used.
+     * If it fails, the last line of its standard error must say why.
      *
      * @param tag the image's name without a version, for example "raftlab/etcd"
      * @param environment environment variables for {@code prepare}, for example the version to

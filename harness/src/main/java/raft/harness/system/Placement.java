@@ -9,7 +9,7 @@ import java.util.TreeMap;
  *
  * @param node the node's name, for example "n1"
  * @param clusterId unique to the run
- * @param addresses address of every member in the run's network, and of this node
+ * @param addresses addresses of this node and of every initial member, in the run's network
  * @param spare whether this node is not an initial member but can be added later
  */
 public record Placement(
@@ -52,7 +52,7 @@ public record Placement(
         return address(node);
     }
 
-    /** Returns the address of any member. */
+    /** Returns the address of an initial member or of this node. */
     public String address(String member) {
         String address = addresses.get(member);
         if (address == null) {

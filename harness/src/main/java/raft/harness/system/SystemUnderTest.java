@@ -52,7 +52,7 @@ public interface SystemUnderTest {
 
     /**
      * Version that runs, for example "3.5.16", or "" if unknown. The harness asks after the nodes
-     * have answered, so a driver can return what they reported.
+     * have answered, so this method can return the version that they reported.
      */
     default String version() {
         return "";

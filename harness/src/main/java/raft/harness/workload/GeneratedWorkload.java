@@ -88,7 +88,7 @@ final class GeneratedWorkload implements Workload {
 
     @Override
     public Operation finalAgain(Operation tried) {
-        // A client may hold the lock forever without knowing it. So try a new lock.
+        // The unanswered acquire may have taken the lock forever. So try a new lock.
         return tried.f().equals("acquire")
                 ? new Operation("acquire", Value.of(tried.key() + "-again"), Value.NIL)
                 : tried;

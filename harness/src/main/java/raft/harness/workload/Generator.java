@@ -22,8 +22,8 @@ public interface Generator {
      *
      * @param nowNanos time since the workload's start
      * @param freeProcesses processes without an operation in progress, ascending, may be empty
-     * @param concurrency number of client threads; processes p and p + concurrency belong to the
-     *     same thread, one after the other
+     * @param concurrency number of client threads; after an unknown outcome, the thread of process
+     *     p continues as process p + concurrency
      */
     record Context(long nowNanos, List<Long> freeProcesses, int concurrency) {
         public Context {

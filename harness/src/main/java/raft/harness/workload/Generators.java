@@ -19,8 +19,8 @@ public final class Generators {
     private static final Step WAIT_FOR_A_PROCESS = new Step.Wait(Long.MAX_VALUE);
 
     /**
-     * After all processes were busy, the schedule catches up by at most this time. Without a limit,
-     * a burst of operations would follow each fault.
+     * If operations start late because all processes were busy, {@link #stagger} makes up for at
+     * most this much of the delay. Without a limit, a burst of operations would follow each fault.
      */
     private static final long CATCH_UP_NANOS = 20_000_000;
 

@@ -80,8 +80,8 @@ public final class RegisterWorkload implements Workload {
     private long nextStartNanos;
 
     /**
-     * @param concurrency number of client threads; processes p and p + concurrency belong to the
-     *     same thread, one after the other
+     * @param concurrency number of client threads; after an unknown outcome, the thread of process
+     *     p continues as process p + concurrency
      */
     public RegisterWorkload(long seed, int concurrency, Options options) {
         this("register", seed, concurrency, options);

@@ -44,8 +44,8 @@ public interface Workload {
     }
 
     /**
-     * Returns the operation that replaces {@code tried} in the final phase if its outcome is
-     * unknown.
+     * Returns the operation to try next if the final operation {@code tried} ended with an unknown
+     * outcome.
      */
     default Operation finalAgain(Operation tried) {
         return tried;

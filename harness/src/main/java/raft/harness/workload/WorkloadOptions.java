@@ -9,7 +9,8 @@ import java.util.TreeMap;
  *
  * @param keys number of active keys, 1 to 1000
  * @param operationsPerKey number of operations after which a key is replaced, 1 to 100,000
- * @param readPercent share of reads in the processes that also write, 0 to 100
+ * @param readPercent share of reads in the processes that also write, 0 to 100; the other processes
+ *     only read
  * @param hotPercent share of the operations that always use the first active key, 0 to 100
  * @param burstMillis 0 for a steady load; otherwise clients work for this time at twice the rate,
  *     then rest for the same time

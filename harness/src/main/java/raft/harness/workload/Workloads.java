@@ -219,8 +219,8 @@ public final class Workloads {
 
     /** Enqueues more often than it dequeues, so that the queues hold elements to lose. */
     private static Workload queue(Draft draft) {
-        // If an element comes out twice, stop there: that proves the error, and such a queue may
-        // never become empty.
+        // The final phase empties each queue, but stops if an element comes out twice. That already
+        // proves a violation, and such a queue may never become empty.
         Set<Value> drained = new HashSet<>();
         Draw draw =
                 process ->

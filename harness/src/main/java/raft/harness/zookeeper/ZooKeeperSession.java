@@ -160,9 +160,9 @@ final class ZooKeeperSession implements BlockingClients.Session {
      * deletes a znode, so a version never repeats.
      *
      * <p>The checker treats a failed comparison as a read, so this read must be linearizable,
-     * whatever the option {@code reads} says. If another client writes in between, the new value
-     * may or may not be the expected one. So the operation ends as refused, not as a failed
-     * comparison.
+     * whatever the option {@code reads} says. If another client writes between the read and the
+     * write, its value may or may not be the expected one. So the operation ends as refused, not as
+     * a failed comparison.
      */
     @Override
     public boolean cas(String key, @Nullable String expected, String next) throws Exception {

@@ -27,8 +27,8 @@ final class BootstrapTest {
                     "id", "echo 0",
                     "apt-get", "echo 'Debian|http://debian.example|bookworm|main|'",
                     "apt-config", "true",
-                    // Like the real mmdebstrap, the fake has a child process. The rename makes the
-                    // file appear complete.
+                    // Like the real mmdebstrap, the fake has a child process. The rename keeps the
+                    // test from reading a half-written file of PIDs.
                     "mmdebstrap",
                             "sleep 600 & echo $$ $! > \"$PIDS.new\"; mv \"$PIDS.new\" \"$PIDS\";"
                                     + " touch \"$TMPDIR/half\"; wait");

@@ -184,8 +184,8 @@ final class CutsContainersTest {
             throws Exception {
         String undo = sabotage.replace("ADDRESS", cluster.cluster().pod("n1").address());
         PodShell shell = shell("n2");
-        // Sabotage the cut right after the harness inserts its hook: its last command before the
-        // probes.
+        // Sabotage the cut right after the harness links its chain into INPUT. That is its last
+        // command before the probes.
         shell.check(
                 "iptables() { command iptables \"$@\"; local s=$?; case \"$*\" in *'-I INPUT 1 -j"
                         + " RAFTLAB'*) command "

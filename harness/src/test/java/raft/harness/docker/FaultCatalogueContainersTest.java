@@ -262,7 +262,8 @@ final class FaultCatalogueContainersTest {
         if (late != null) {
             assertThat(late.outcome().evidence()).allMatch(words -> words.contains(" 0 arrived"));
             assertProven(cluster.heal(late));
-            // With this delay, some packets arrive within a second, so the proof must wait for all.
+            // With this delay, some probes arrive within a second, so missing probes cannot prove
+            // it.
             var shorter = new FaultAction.PacketDelay(List.of(new Link("n1", "n2")), 1_400, 700);
             assertProven(cluster.heal(Objects.requireNonNull(injectPackets(shorter))));
         }
@@ -288,7 +289,7 @@ final class FaultCatalogueContainersTest {
         long arrived = -1;
         for (long now = 0; now != arrived; now = datagrams("n2") - before) {
             arrived = now;
-            Thread.sleep(500); // The program in the pod may still hold packets.
+            Thread.sleep(500); // The packet queue may still hold packets.
         }
         // Expect 100 duplicates for 200 packets, plus or minus 6 standard deviations.
         assertThat(arrived).isBetween(sent + 58, sent + 142);

@@ -85,7 +85,7 @@ final class NodeProcessContainersTest {
         assertProven(restarted);
         assertThat(restarted.evidence().getFirst()).contains("started again as process");
         assertThat(starts()).containsEntry("n2", startsBefore + 1);
-        // All other nodes still reach it at its old address, and the cut is still active.
+        // n3 still reaches n2 at its old address, and the cut from n1 to n2 is still active.
         assertThat(cluster.delivered(cluster.allLinksBut(N1_TO_N2)))
                 .isEqualTo(cluster.allLinksBut(N1_TO_N2));
 

@@ -25,10 +25,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Behaves like a Raft node only from outside: it has the three ports, a status, and data that
- * survive a kill. It reports the datagrams that it receives from its peers, so tests can see the
- * effect of a fault. It is a single class without dependencies, because the image contains nothing
- * but the JDK.
+ * Behaves like a Raft node only from outside: it has the peer, client and status ports, a status,
+ * and data that survive a kill. It reports the datagrams that it receives from its peers, so tests
+ * can see the effect of a fault. It is a single class without dependencies, because the image
+ * contains nothing but the JDK.
  */
 final class StandInNode {
     /** Number of datagrams by the sender's address. */

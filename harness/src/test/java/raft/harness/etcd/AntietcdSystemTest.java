@@ -19,7 +19,7 @@ final class AntietcdSystemTest {
         String follower = "{\"raftState\":\"follower\",\"raftTerm\":6,\"leader\":\"n2\"}";
         assertThat(AntietcdSystem.read("n1", follower))
                 .isEqualTo(new NodeStatus("n1", true, "follower", 6, "n2", 0, 0, 0, follower));
-        // A candidate reports the node that it votes for.
+        // A candidate's "leader" field names the node that it votes for, not a leader.
         String candidate = "{\"raftState\":\"candidate\",\"raftTerm\":7,\"leader\":\"n1\"}";
         assertThat(AntietcdSystem.read("n1", candidate).leader()).isNull();
         assertThat(AntietcdSystem.read("n1", "Server is stopping").reachable()).isFalse();

@@ -54,7 +54,10 @@ final class StatusProbeTest {
         assertThatIOException().isThrownBy(() -> StatusProbe.parse("n1", "[]"));
     }
 
-    /** The lab must not read the node's trace from the start again, as it does after a restart. */
+    /**
+     * A missing answer is not a restart, so the lab must not read the node's trace from the start
+     * again.
+     */
     @Test
     void aNodeThatDoesNotAnswerForAWhileReportsNoChangeTwice() throws IOException {
         var hangs = new AtomicBoolean();

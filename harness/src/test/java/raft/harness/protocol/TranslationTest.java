@@ -16,7 +16,7 @@ import raft.harness.protocol.Translation.Learnt;
 
 import java.util.List;
 
-/** Translates every operation of every workload into a request, and its result back. */
+/** Translates operations of the workloads into requests, and their results back. */
 class TranslationTest {
     private static final Value KEY = Value.of(7);
     private static final Bytes K = Bytes.ofText("7");

@@ -62,7 +62,7 @@ final class ClientSelfTestTest {
 
     @Test
     void aCompareAndSetInTwoStepsIsNoticed() throws Exception {
-        // Reads first and writes without comparing again.
+        // This client's cas reads first, then writes without comparing again.
         Map<Value, Value> seen = new HashMap<>();
         cluster.answer =
                 (asked, right) -> {

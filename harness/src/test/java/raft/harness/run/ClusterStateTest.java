@@ -57,8 +57,8 @@ final class ClusterStateTest {
     }
 
     /**
-     * A later fault may select the first of these nodes, so a seed repeats a run only if their
-     * order is fixed.
+     * A later fault may select the node that returned last, so a seed repeats a run only if the
+     * order of the returned nodes is fixed.
      */
     @Test
     void nodesThatReturnTogetherHaveTheSameOrderInEveryRun() {

@@ -338,7 +338,10 @@ final class TestRunTest {
                 .anyMatch(words -> words.contains("never started, because the run ended or"));
     }
 
-    /** Programs need not report their leader. Any node will do for "partition". */
+    /**
+     * A system need not report its leader. Then "partition" can still be proven, but
+     * "partition-leader-alone" cannot.
+     */
     @Test
     void leaderFaultIsNoEvidenceIfTheLeaderWasUnknown() throws Exception {
         cluster.term = 0;
@@ -986,7 +989,7 @@ final class TestRunTest {
 
     @Test
     void operationsThatNeverOverlapAreNoEvidence() throws Exception {
-        // One operation starts per second and takes about 10 ms.
+        // One operation starts per second and takes at most 10 ms.
         Results results =
                 TestRun.run(
                         parameters(1),

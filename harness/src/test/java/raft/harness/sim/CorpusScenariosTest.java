@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks the scenarios in the repository. With its planted bug, each must still break the rule that
- * its explanation names. The correct node must not break any rule.
+ * its .md file names. The correct node must not break any rule.
  */
 final class CorpusScenariosTest {
     private static final Path FOLDER = Path.of("../histories/corpus/bad");

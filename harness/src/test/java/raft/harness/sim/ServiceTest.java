@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 
-/** Compares a node's service with that of the correct node. */
+/** Tests the comparison of waiting times between an edited node and the correct one. */
 final class ServiceTest {
     private static final long SECOND = 1_000_000_000;
 

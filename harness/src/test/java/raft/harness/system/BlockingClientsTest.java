@@ -33,7 +33,7 @@ final class BlockingClientsTest {
         void run() throws Exception;
     }
 
-    /** A store in memory. It counts its sessions, so tests see which one served a request. */
+    /** A session of an in-memory store. Its number shows which session served a write. */
     private final class FakeSession implements BlockingClients.Session {
         private final int number = opened.incrementAndGet();
 

@@ -114,7 +114,7 @@ class WorkloadsTest {
         Map<Value, Long> counts =
                 draw(workload, 1000).stream()
                         .collect(Collectors.groupingBy(Operation::key, Collectors.counting()));
-        // Keys that were replaced may still get the release of their lock.
+        // A lock may still be released after its key was replaced.
         assertThat(counts.values()).allMatch(count -> count <= 40);
         assertThat(counts.size()).isGreaterThan(20);
     }

@@ -264,7 +264,7 @@ public final class CheckerBench implements Callable<Integer> {
         double median = median(seconds);
         out.printf(
                 Locale.ROOT,
-                "%-55s %8.4f s, computing %.4f, worst %.4f (aim %.0f s), heap %d MiB%s%n",
+                "%-55s %8.4f s, CPU time %.4f, worst %.4f (aim %.0f s), heap %d MiB%s%n",
                 one.name(),
                 median,
                 median(processor),

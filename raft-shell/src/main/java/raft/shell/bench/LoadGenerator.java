@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Load} sends commands as lines on standard input, so the process stays warm between rounds:
  *
  * <pre>
- * run write|read CLIENTS CONNECTIONS MILLIS  -> result OPERATIONS FAILURES NANOS HISTOGRAM [TROUBLE]
- * fill FROM COUNT KEYS CLIENTS CONNECTIONS BYTES  -> likewise
+ * run write|read CLIENTS CONNECTIONS MILLIS  -> result OPERATIONS FAILURES NANOS HISTOGRAM [FIRST_ERROR]
+ * fill FROM COUNT KEYS CLIENTS CONNECTIONS BYTES  -> the same kind of result line
  * </pre>
  */
 public final class LoadGenerator {

@@ -115,7 +115,7 @@ public final class NodeBench implements Callable<Integer> {
     @Option(
             names = "--kills",
             paramLabel = "N",
-            description = "number of leaders to kill in the part elections (default: 100)")
+            description = "number of leaders to kill for '--part elections' (default: 100)")
     private int kills = 100;
 
     @Option(
@@ -220,7 +220,7 @@ public final class NodeBench implements Callable<Integer> {
                     Cell mine = new Cell(clientCount);
                     Cell other = new Cell(clientCount);
                     int shared = shared(clientCount);
-                    // The first round of each store does not count: with another number of clients,
+                    // The first round of each store does not count: after the client count changes,
                     // the JIT compiles code again and takes processor time from the stores.
                     for (int i = -1; i < roundCount; i++) {
                         Load.Result own = raft.run(write, clientCount, shared, roundMillis);
@@ -365,7 +365,7 @@ public final class NodeBench implements Callable<Integer> {
             figures.put("elections", line);
             say("");
             say(
-                    "%d leaders killed (election timeout 500 ms): the next one after %.0f ms"
+                    "%d leaders killed (election timeout 500 ms): a new leader after %.0f ms"
                             + " (median), %.0f ms (p90), %.0f ms (at most)",
                     kills, millis[kills / 2], millis[kills * 9 / 10], millis[kills - 1]);
         }
@@ -384,7 +384,7 @@ public final class NodeBench implements Callable<Integer> {
             long live = Processes.liveHeapBytes(ours.process(ours.leader()));
             if (live >= 0) {
                 line.put("raftLiveHeapBytes", live);
-                say("  of that, %,d MiB are live; the rest is unused heap", live >> 20);
+                say("  of that, %,d MiB are live objects on the heap", live >> 20);
             }
         }
         if (withEtcd) {
@@ -411,7 +411,8 @@ public final class NodeBench implements Callable<Integer> {
 
     private void recovery(Path work) throws Exception {
         long walBytes = quick ? WAL_BYTES / 10 : WAL_BYTES;
-        // A snapshot would shorten the log, so the limit is high. The node also keeps the log in
+        // A snapshot would shorten the log, so the snapshot threshold is high. The node also keeps
+        // the log in
         // memory and needs a larger heap.
         try (RaftCluster ours =
                         ours(

@@ -46,7 +46,7 @@ final class PorcupineBench {
     private static final int OPERATIONS = 200;
     private static final long MEMORY_BYTES = 2L << 30;
 
-    /** The aim: twice Porcupine's time plus 50 ms. */
+    /** Our checker should need at most twice Porcupine's time plus 50 ms. */
     private static final double FACTOR = 2;
 
     private static final double EXTRA_MILLIS = 50;

@@ -17,7 +17,7 @@ import java.util.concurrent.Callable;
 /** {@code ./raft dev bench program}: speed of the lab with programs that speak JSON lines. */
 @Command(
         name = "program",
-        header = "Measure messages and steps per second with --bin",
+        header = "Measure the lab's speed with external programs",
         mixinStandardHelpOptions = true,
         description =
                 "Measure messages per second in real time and steps per second in virtual time,"

@@ -13,7 +13,7 @@ interface Target extends AutoCloseable {
      * Runs {@code work} on the thread that reports the results of this connection, so that the load
      * generator needs no locks.
      *
-     * @param connection 0 to count - 1
+     * @param connection index of an open connection, starting at 0
      */
     void execute(int connection, Runnable work);
 

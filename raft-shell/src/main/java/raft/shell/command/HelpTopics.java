@@ -20,8 +20,8 @@ public final class HelpTopics {
     /**
      * Returns the command that a user wants help for.
      *
-     * @param words its name, and those of its subcommands
-     * @param kind what the user calls it, "command" or "verb"
+     * @param words the command's full name, for example "history", "show"
+     * @param kind "command" or "verb", for the error message
      * @param hint where to find all names
      */
     public static CommandLine command(
@@ -51,7 +51,8 @@ public final class HelpTopics {
                         "  reads=N      percentage of reads",
                         "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",
-                        "  sessions=off in 'retries': let nodes execute a repeated request twice"));
+                        "  sessions=off let nodes execute a repeated request twice (workload"
+                                + " 'retries')"));
         return lines;
     }
 

@@ -16,7 +16,7 @@ public final class Home {
 
     private Home() {}
 
-    /** Returns the lab's folder; without a launcher, the current one. */
+    /** Returns the lab's folder, or the working directory if {@code ./raft} did not set one. */
     public static Path folder() {
         return Path.of(System.getProperty("raft.home", "."));
     }

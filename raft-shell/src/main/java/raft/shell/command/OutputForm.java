@@ -2,7 +2,7 @@ package raft.shell.command;
 
 import java.util.Locale;
 
-/** Format of an answer: tables for people, JSON for programs. */
+/** Format of a command's output: tables for people, JSON for programs. */
 public enum OutputForm {
     TEXT,
     JSON;

@@ -15,8 +15,8 @@ public final class ProgressLine implements Checker.Progress, AutoCloseable {
     private static final long PLAIN_NANOS = 10_000_000_000L;
 
     /**
-     * Longest name that leaves room for the numbers in 80 columns. A line that wraps could not be
-     * erased.
+     * Longest file name that leaves room for the numbers in 80 columns. A line that wraps could not
+     * be erased.
      */
     private static final int NAME_MAX = 30;
 

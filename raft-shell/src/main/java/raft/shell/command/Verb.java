@@ -32,7 +32,7 @@ public abstract class Verb implements Callable<Integer>, InSession {
             names = {"-o", "--output"},
             defaultValue = "text",
             paramLabel = "text|json",
-            description = "format of the answer (default: text)")
+            description = "format of the result (default: text)")
     protected OutputForm output = OutputForm.TEXT;
 
     @Spec

@@ -60,7 +60,7 @@ public final class ClusterCommand {
                 "",
                 "Examples:",
                 "  up                            5 nodes, in Docker if it is running",
-                "  up sim --seed 7               simulated nodes: repeatable, and you can go back",
+                "  up sim --seed 7               simulated: repeatable, you can go back in time",
                 "  up --bin ./my-raft            your own program",
                 "  up --election-timeout 3s      elections slow enough to watch"
             })

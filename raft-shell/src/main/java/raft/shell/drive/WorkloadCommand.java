@@ -73,7 +73,7 @@ public final class WorkloadCommand extends Verb {
             show(up.tally(), up.isWorkloadRunning() ? "runs" : "has stopped");
         } else if (name.equals(STOP)) {
             up.stopWorkload();
-            // Pending requests end within their timeout.
+            // Let pending requests end. This is the --timeout of 'stop', not of the workload.
             up.pass(timeout.plusMillis(100));
             show(up.tally(), "has stopped");
         } else {

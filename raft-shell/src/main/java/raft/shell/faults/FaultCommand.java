@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Injects and heals faults, and prints the evidence for their effect. */
 abstract class FaultCommand extends Verb {
-    /** Injects a fault of the catalogue. */
+    /** Injects a predefined fault; its kind selects the nodes. */
     protected final int inject(String typed, FaultKind kind) throws InterruptedException {
         String leader = kind.target().needsLeader() ? leader() : null;
         return inject(typed, kind.label(), kind.resolve(cluster().nodes(), leader));
@@ -65,7 +65,7 @@ abstract class FaultCommand extends Verb {
         return status;
     }
 
-    /** Returns the active faults of one sort that affect a node's process or disk. */
+    /** Returns the active faults of a node's process or disk that match {@code sort}. */
     protected final List<FaultInForce> active(String node, Predicate<FaultAction> sort) {
         return cluster().faults().stream()
                 .filter(fault -> sort.test(fault.fault().action()))

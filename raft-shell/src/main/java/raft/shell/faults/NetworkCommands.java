@@ -65,7 +65,9 @@ public final class NetworkCommands {
                 List<String> others = new ArrayList<>(cluster().nodes());
                 others.removeAll(named);
                 if (others.isEmpty()) {
-                    throw new UsageException("leave out at least one node, or separate two sides");
+                    throw new UsageException(
+                            "all nodes are on one side; leave out at least one node, or separate"
+                                    + " two sides with a space");
                 }
                 sides.add(others);
             }

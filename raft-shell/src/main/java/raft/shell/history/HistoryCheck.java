@@ -29,7 +29,9 @@ public final class HistoryCheck {
     /** Memory for the events per byte of the unpacked file, roughly. */
     private static final int HEAP_PER_BYTE = 5;
 
-    /** Memory that the events may use, per byte of the budget for the search. */
+    /**
+     * If the events need more than this multiple of the memory budget, they are checked in parts.
+     */
     private static final int EVENTS_PER_SEARCH_BYTE = 4;
 
     private static final String TOO_LARGE =
@@ -198,7 +200,7 @@ public final class HistoryCheck {
         return Models.named(header.model());
     }
 
-    /** Returns the recorded model, or a narrower one that supports all operations. */
+    /** Returns the recorded model, or a faster equivalent; see {@link Models#narrowest}. */
     public static Model model(History history) {
         return narrowest(Models.named(history.header().model()), history);
     }

@@ -20,8 +20,8 @@ final class ModelLoader {
     /**
      * Returns the model with this name.
      *
-     * @param name as in {@link Models#named}, or the full name of a public class with a public
-     *     constructor without parameters that is a {@code Supplier<Model>}
+     * @param name as in {@link Models#named}, or the full name of a public class that implements
+     *     {@code Supplier<Model>} and has a public constructor without parameters
      * @param path jars or folders with the class, as in a class path; may be empty
      * @throws IllegalArgumentException with one sentence that says what is wrong
      */

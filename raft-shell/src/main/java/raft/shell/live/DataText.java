@@ -6,7 +6,7 @@ import raft.checker.history.Value;
 public final class DataText {
     private DataText() {}
 
-    /** Returns a number if the word is written like one, otherwise a text. */
+    /** Returns a number for a plain integer such as -7, otherwise a text (also for 007 and 1.5). */
     public static Value parse(String word) {
         try {
             long number = Long.parseLong(word);

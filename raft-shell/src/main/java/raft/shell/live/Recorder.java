@@ -42,7 +42,7 @@ final class Recorder {
         restart();
     }
 
-    /** Starts an empty history, because a simulated cluster went back to its start. */
+    /** Starts an empty history. Called again when a simulated cluster goes back in time. */
     void restart() {
         close();
         events.clear();

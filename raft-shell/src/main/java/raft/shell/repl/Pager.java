@@ -49,7 +49,7 @@ public final class Pager implements Consumer<String> {
         }
     }
 
-    /** Returns false if the program does not exist. */
+    /** Shows the text in {@code $PAGER} or less. Returns false if that program does not exist. */
     private static boolean ownProgram(String text) throws IOException, InterruptedException {
         String given = System.getenv("PAGER");
         String program = given == null || given.isBlank() ? LESS : given;

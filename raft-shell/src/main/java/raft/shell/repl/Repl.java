@@ -256,7 +256,9 @@ public final class Repl {
         return reader;
     }
 
-    /** Returns the history file, or null with a warning if it cannot be written. */
+    /**
+     * Returns the file that keeps the typed lines. Warns and returns null if it is not writable.
+     */
     private @Nullable Path usableHistory(PrintWriter out) {
         Path file = historyFile;
         if (file == null) {

@@ -49,7 +49,7 @@ final class ComposeOptions {
             paramLabel = "URL|COMMAND",
             description =
                     "with --compose: a URL that answers 200, or a command that exits with 0, only"
-                            + " if {address} is the leader")
+                            + " if the node at {address} (host and port) is the leader")
     @Nullable String leader;
 
     private @Nullable ComposedSystem system;

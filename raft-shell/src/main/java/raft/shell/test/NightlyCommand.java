@@ -322,7 +322,7 @@ public final class NightlyCommand implements Callable<Integer> {
                 source());
     }
 
-    /** Returns the commit of the lab, or else its version. */
+    /** Returns the lab's commit, or its version if this is a release or the commit is unknown. */
     private String source() {
         String commit = Home.commit();
         return Home.isRelease() || commit.equals("unknown")

@@ -68,7 +68,7 @@ public final class ProgramOptions {
     }
 
     /**
-     * Returns runs in virtual time, or fails if the program does not support it.
+     * Prepares runs of the program in virtual time. Fails if it can run only in real time.
      *
      * @param bug the value of --bug, which must be null
      */
@@ -80,7 +80,7 @@ public final class ProgramOptions {
         if (!contact(List.of("n1", "n2", "n3")).steps()) {
             throw new UsageException(
                     program().name()
-                            + " keeps its own time, so a seed cannot repeat its runs; use './raft"
+                            + " runs in real time, so a seed cannot repeat its runs; use './raft"
                             + " test --bin', or see docs/programs.md for the protocol extension");
         }
         return new ProgramRuns(program(), abilities);

@@ -111,7 +111,7 @@ final class ShardOptions {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    /** Whether the shards start containers, and so need the engine of their machine. */
+    /** Whether the shards start containers, and so need the Docker engine of their machine. */
     boolean withEngine;
 
     /** Maximum number of shards that the search can be split into. */

@@ -199,7 +199,9 @@ public final class SimCommand implements Runnable {
             return runs;
         }
 
-        /** Returns the options that repeat the run, without the run itself. */
+        /**
+         * Returns {@code --bug} and {@code --bin}, if given, for a command that repeats the run.
+         */
         String words() {
             return bugWords(bug) + programs.words();
         }
@@ -327,8 +329,8 @@ public final class SimCommand implements Runnable {
                             ? "up to #" + journey.eventCount() + " as it was recorded"
                             : "up to #"
                                     + journey.eventCount()
-                                    + " NOT as it was recorded: another version of the node or of"
-                                    + " the simulation");
+                                    + " NOT as it was recorded: the node or the simulation"
+                                    + " has changed");
             if (!result.judgment().words().isEmpty()) {
                 print(out, result.judgment().words());
             }
@@ -404,7 +406,7 @@ public final class SimCommand implements Runnable {
             print(
                     out,
                     first.judgment().rule()
-                            + ", in events: "
+                            + "; number of events: "
                             + first.eventCount()
                             + " -> "
                             + last.eventCount());

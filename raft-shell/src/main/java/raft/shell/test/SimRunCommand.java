@@ -45,7 +45,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * it shrinks the first seed that broke the rule.
  *
  * <p>The exit status is 1 if something failed. It is 2 if a check ended without a verdict, a shard
- * is missing, or a large search never reached some situation.
+ * is missing, or a large search never reached one of the situations that {@link Coverage} counts.
  */
 @Command(
         name = "run",
@@ -58,7 +58,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
             "  ./raft sim run --count 1000000 --on swarm     all machines of a Docker Swarm"
         })
 final class SimRunCommand implements Callable<Integer> {
-    /** With this many one-minute runs, every situation should occur many times. */
+    /** With this many one-minute runs, every situation in {@link Coverage} should occur often. */
     private static final int ENOUGH_SEEDS = 2_000;
 
     /** Without --count or --budget, a search stops after this many failures. */

@@ -226,7 +226,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             defaultValue = "60s",
             paramLabel = "DURATION",
             converter = DurationOption.class,
-            description = "answer \"unknown\" after this long (default: 60s)")
+            description = "time limit for checking the history (default: 60s)")
     Duration checkTime = Duration.ofSeconds(60);
 
     @Option(
@@ -371,7 +371,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             keepCoverage(Path.of(results.run()));
             Path repeatable =
                     kind.equals("docker") ? null : keepScenario(parameters, results, members);
-            // The chapter has failed already. This run only shows how.
+            // With --chapter, a check has already failed, and this run only shows how.
             status =
                     programs.checksChapter()
                             ? ExitStatus.VIOLATION
@@ -985,7 +985,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     }
 
     /**
-     * @param repeatable the run's scenario, or null for containers
+     * @param repeatable the run's scenario file, or null if the run used containers
      */
     private void print(Results results, @Nullable Path repeatable) {
         PrintWriter out = spec.commandLine().getOut();

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Verbs that keep a moment or a whole run of a simulated cluster. */
+/** Verbs that name a moment of a simulated run, or save the whole run. */
 public final class BranchCommands {
     private BranchCommands() {}
 

@@ -324,7 +324,10 @@ public final class LoadCommand extends Verb {
         return count + " " + word + (count == 1 ? "" : "s");
     }
 
-    /** Loads a file of {@code save}, with all changes, and goes to the event where it was saved. */
+    /**
+     * Loads a file that {@code save} wrote, with the user's changes, and goes to the event where it
+     * was saved.
+     */
     private int journey(Journey journey, Path file) throws IOException, InterruptedException {
         String bugId = bug != null ? bug : journey.plant();
         LiveCluster up =

@@ -133,7 +133,9 @@ abstract class TravelCommand extends Verb {
         return TextLines.fit(line, width());
     }
 
-    /** Breaks the line of an event, because any field of a message may matter. */
+    /**
+     * Wraps the line of an event instead of cutting it, because any field of a message may matter.
+     */
     protected final List<String> wrap(String line) {
         return TextLines.wrap("", line, width());
     }

@@ -91,8 +91,8 @@ public final class TravelCommands {
             })
     public static final class Goto extends TravelCommand {
         /**
-         * How far 'goto violation' searches past the current time, or past the last decision of a
-         * loaded run if that is later.
+         * How far 'goto violation' searches past the current time, or past the last request or
+         * fault of a loaded run if that is later.
          */
         private static final long AFTER_NANOS = 1_000_000_000;
 

@@ -12,8 +12,8 @@ public final class TextLines {
     /**
      * Breaks a text between words. A word that is too long is broken, too.
      *
-     * @param indent before each line; further lines get two more spaces
-     * @param width of the whole line, at least 20
+     * @param indent prefix of each line; lines after the first get two more spaces
+     * @param width maximum length of a line with its indent; values below 20 count as 20
      */
     public static List<String> wrap(String indent, String text, int width) {
         int most = Math.max(NARROWEST, width);

@@ -38,7 +38,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Takes snapshots of a cluster. Not thread-safe. */
+/** Reads from a cluster everything that the screen shows. Not thread-safe. */
 final class Reader {
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneId.systemDefault());
@@ -198,7 +198,7 @@ final class Reader {
             return null;
         }
         if (!change.topic().equals("role")) {
-            // A node that stops does not know its members any more.
+            // Skip "configuration: unknown": it only means that the node has stopped.
             return change.words().endsWith("unknown")
                     ? null
                     : new Event(

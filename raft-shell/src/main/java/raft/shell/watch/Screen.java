@@ -220,12 +220,12 @@ final class Screen {
         return paint.role(colour(node, now), text);
     }
 
-    /** Returns the role whose colour a node has. */
+    /** Returns the role that picks the colour: "candidate" for an old leader, "" if not up. */
     static String colour(Node node, Snapshot now) {
         return node.state() != State.UP ? "" : isOldLeader(node, now) ? "candidate" : node.role();
     }
 
-    /** Returns whether a node still believes that it leads, but another one has a higher term. */
+    /** Returns whether a node still believes that it leads, although a newer leader exists. */
     private static boolean isOldLeader(Node node, Snapshot now) {
         return node.role().equals("leader") && !node.equals(now.leader());
     }

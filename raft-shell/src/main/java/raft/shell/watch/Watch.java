@@ -37,8 +37,8 @@ import java.util.function.Function;
  * The loop of {@code watch}: draws the cluster and reads keys.
  *
  * <p>Keys run the shell's verbs. A verb can take seconds, for example until a fault is proven, and
- * a hanging node delays its log. So one thread runs verbs, another reads the cluster, and this loop
- * never waits for them.
+ * reading the log of a hanging node is slow. So one thread runs verbs, another reads the cluster,
+ * and this loop never waits for them.
  */
 public final class Watch {
     private static final long FRAME_MILLIS = 80;
@@ -113,7 +113,7 @@ public final class Watch {
 
     /**
      * @param session the session whose cluster is shown
-     * @param tree takes a line's first word and creates the verbs for that line
+     * @param tree given a line's first word, creates the commands needed to run that line
      */
     public Watch(Terminal terminal, Session session, Function<String, CommandLine> tree)
             throws InterruptedException {
@@ -284,7 +284,7 @@ public final class Watch {
             case MESSAGES -> run(chosen == null ? "pending" : "pending " + chosen, true);
             case SPACE -> pause();
             case FORWARD, BACK -> {
-                // A key that is held down must stop as soon as the user releases it.
+                // Do not queue steps, or they would continue after the user releases the key.
                 if (pending.get() == 0) {
                     run(key == Key.FORWARD ? "step" : "back", false);
                 }

@@ -26,7 +26,7 @@ type event struct {
 	Error   string
 }
 
-// A request. The texts are the JSON of the argument and of its elements.
+// A request. arg is its argument as text; parts has the elements if the argument is a list.
 type call struct {
 	f       string
 	process int64

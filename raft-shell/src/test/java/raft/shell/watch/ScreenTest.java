@@ -167,7 +167,7 @@ final class ScreenTest {
         GoldenFile.assertSame(golden, seen);
     }
 
-    /** Without colours, the same signs and letters must say everything. */
+    /** The screen must be understandable without colours. */
     @Test
     void coloursNeverChangeTheText() {
         assertThat(text(partition(), View.START, 80, 24, Paint.COLOUR))

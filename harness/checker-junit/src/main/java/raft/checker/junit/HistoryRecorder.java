@@ -228,7 +228,8 @@ public final class HistoryRecorder {
 
     /**
      * Runs the same work in several threads at the same time, and waits for all of them. If some
-     * fail, the others continue, and the first exception is thrown at the end.
+     * fail, the others continue, and the exception of the lowest-numbered thread is thrown at the
+     * end.
      */
     public void inThreads(int count, Work work) throws Exception {
         var start = new CountDownLatch(count);

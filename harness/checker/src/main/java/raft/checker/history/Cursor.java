@@ -94,7 +94,8 @@ final class Cursor {
     }
 
     /**
-     * Drops the text before this position if it is long. Positions taken earlier become invalid.
+     * Drops the text before the current position if that text is long. Positions taken earlier
+     * become invalid.
      */
     void forget() {
         if (position < CHUNK_CHARS) {

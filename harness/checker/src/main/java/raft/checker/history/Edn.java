@@ -45,8 +45,8 @@ final class Edn {
     }
 
     /**
-     * Sorts the entries of a set or a map. They have no order of their own, and equal ones must
-     * become equal values.
+     * Sorts the entries of a set or a map. Equal sets or maps must become equal values, in whatever
+     * order the file lists their entries.
      */
     private static Value inOneOrder(List<Value> values) {
         return new Value.Seq(

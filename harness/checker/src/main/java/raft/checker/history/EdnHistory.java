@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * Reads and writes Jepsen's history.edn.
  *
  * <p>Elle's transactions ({@code :f :txn :value [[:append k v]]}) can be read if each has only one
- * micro-operation. It becomes an operation on a list or a register, with a key.
+ * micro-operation. Such a transaction becomes an operation on a list or a register, with a key.
  */
 final class EdnHistory {
     private final Cursor in;
@@ -82,7 +82,8 @@ final class EdnHistory {
         }
         Value key = Edn.lookup(map, "key");
         Value error = Edn.lookup(map, "error");
-        // Jepsen's threads read the clock before they write, so times can go back by a millisecond.
+        // Jepsen's threads read the clock before they record an event, so times can go back by a
+        // millisecond.
         // The order of the events is correct anyway.
         timeNanos = Math.max(timeNanos, number(Edn.lookup(map, "time"), eventCount * 1_000_000L));
         var event =

@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks event by event that indexes and times grow, that each completion follows its invocation,
- * and that a process has only one open operation. Two swapped lines could otherwise hide a
- * violation.
+ * Checks event by event that indexes grow, that times never decrease, that each completion follows
+ * its invocation, and that a process has only one open operation. Two swapped lines could otherwise
+ * hide a violation.
  */
 final class EventOrder {
     private final Map<Long, String> openFunctions = new HashMap<>();

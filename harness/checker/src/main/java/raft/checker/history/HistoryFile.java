@@ -34,8 +34,8 @@ public final class HistoryFile implements Closeable {
      * Reads the whole file into memory.
      *
      * @param warnings receives one sentence for each suspicious line
-     * @param watch receives the number of unpacked bytes from time to time. To stop the reading, it
-     *     may throw an unchecked exception
+     * @param watch receives the number of bytes read (after decompression) from time to time. To
+     *     stop the reading, it may throw an unchecked exception
      */
     History read(Consumer<String> warnings, LongConsumer watch) throws IOException {
         if (format == HistoryFormat.JSON_LINES) {
@@ -84,7 +84,7 @@ public final class HistoryFile implements Closeable {
         }
     }
 
-    /** Reads the file for the first time, to find out what it does not say in a header. */
+    /** Reads the file for the first time, to find its model and whether its values contain keys. */
     private Survey survey(LongConsumer watch) throws IOException {
         var all = new Survey();
         if (format != HistoryFormat.OPERATIONS_JSON) {

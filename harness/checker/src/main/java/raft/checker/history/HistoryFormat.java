@@ -98,8 +98,9 @@ public enum HistoryFormat {
     }
 
     /**
-     * Reads a file of a known format. {@code watch} receives the number of unpacked bytes from time
-     * to time, and may stop the reading with an unchecked exception of its own.
+     * Reads a file of a known format. {@code watch} receives the number of bytes read (after
+     * decompression) from time to time, and may stop the reading with an unchecked exception of its
+     * own.
      */
     public static History read(
             Path file, HistoryFormat format, Consumer<String> warnings, LongConsumer watch)

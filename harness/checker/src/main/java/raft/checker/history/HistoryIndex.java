@@ -38,8 +38,8 @@ import java.util.Objects;
  * timeline} read only the events that they print, even in a history of a million operations. If the
  * folder is not writable, the columns are rebuilt each time.
  *
- * <p>Unlike {@link HistoryReader}, this class is lenient, because it checks nothing. It skips a
- * line that it cannot read, with a warning, so that the rest can still be shown.
+ * <p>Unlike {@link HistoryReader}, this class is lenient, because no verdict depends on it. It
+ * skips a line that it cannot read, with a warning, so that the rest can still be shown.
  */
 public final class HistoryIndex implements AutoCloseable {
     /** Smaller files get no saved index: reading them takes less than a second. */
@@ -50,7 +50,8 @@ public final class HistoryIndex implements AutoCloseable {
     private static final int WARNINGS_MAX = 20;
 
     /**
-     * Number of longs per event: offset, time, process and partner, the small columns, value bits.
+     * Number of longs per event: (1) file offset, (2) time, (3) process and {@link #partner}, (4)
+     * type, function, node, error and key, (5) Bloom filter of the value.
      */
     private static final int ROW_LONGS = 5;
 

@@ -25,7 +25,7 @@ import java.util.zip.ZipException;
  * {@link #LONGEST}.
  */
 final class HistoryText implements Closeable {
-    /** Maximum length of a line, or of an operation in a file without lines. */
+    /** Maximum length of a line, or of one operation if the file is not read line by line. */
     static final int LONGEST = 64 << 20;
 
     private static final int BUFFER_BYTES = 1 << 16;

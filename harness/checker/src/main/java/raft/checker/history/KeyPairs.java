@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Splits the pairs [key value] that jepsen.independent uses as the values of clients. */
+/** Splits the pairs [key value] that jepsen.independent uses as the values of client events. */
 final class KeyPairs {
     private final Map<Long, Value> openKeys = new HashMap<>();
 
@@ -40,8 +40,8 @@ final class KeyPairs {
     }
 
     /**
-     * Returns the next event with its key split off its value. A completion may lack the key; then
-     * it gets the invocation's key and its value stays whole.
+     * Returns the event with its key split off its value. Events must be passed in order. A
+     * completion may lack the key; then it gets the invocation's key and its value stays whole.
      */
     HistoryEvent without(HistoryEvent e) {
         if (e.process() == HistoryEvent.NEMESIS) {

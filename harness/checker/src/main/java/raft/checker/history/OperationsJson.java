@@ -200,8 +200,8 @@ final class OperationsJson {
     }
 
     private Value answered(int at, List<Value> answer) throws HistoryFormatException {
-        // Go may omit an empty value, but an object with only unknown fields may have its result in
-        // one of them.
+        // A missing "value" means nil, because Go may omit an empty value. But if we recognize none
+        // of the fields, one of them may hold the result, so refuse the object.
         if (!answer.isEmpty() && first(answer, "value", "exists", "ok", "unknown") == null) {
             throw in.errorAt(
                     at, "the output is an object without \"value\"; write {\"value\": RESULT}");
@@ -342,7 +342,8 @@ final class OperationsJson {
         out.append('}');
         if (end != null && end.type() != HistoryEvent.Type.INFO) {
             out.append(",\"return\":").append(end.index()).append(",\"output\":{\"value\":");
-            // An increment's completion may only repeat the amount, which would be read as a total.
+            // If an increment's completion just repeats the amount, write null. A reader would
+            // mistake the amount for the total.
             boolean noTotal =
                     call.f().equals("increment")
                             && call.value() instanceof Value.Int

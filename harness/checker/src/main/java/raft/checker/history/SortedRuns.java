@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * Sorts more events than fit in memory, by {@link OperationsJson#ORDER}. It sorts as many events as
- * fit and writes them to a temporary file. Then {@link #merge} merges all files, as often as
- * needed.
+ * fit and writes them to a temporary file. It repeats this until all events are in files. {@link
+ * #merge} merges the files and may be called several times.
  */
 final class SortedRuns implements Closeable {
     private static final int EVENT_BYTES = 500;

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * An immutable list that shares its elements with the lists it was built from. So the state after a
- * thousand appends needs memory for only one element more than the state before.
+ * An immutable list that shares its elements with the lists it was built from. So an append needs
+ * memory for only one element, however long the list is.
  */
 final class Chain {
     static final Chain EMPTY = new Chain(null, Value.NIL, 0, 1);

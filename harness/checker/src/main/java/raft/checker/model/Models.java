@@ -16,8 +16,8 @@ import java.util.TreeMap;
 /**
  * The specifications that come with the lab. All but {@link #ECHO} are split by key.
  *
- * <p>An operation that a model does not know would make every history impossible. The checker
- * therefore refuses such operations first, with {@link #knows}.
+ * <p>An operation that a model does not know would look like a violation. The checker therefore
+ * refuses such operations first, with {@link #knows}.
  */
 public final class Models {
     /** read → value, write value. Initially nil. */
@@ -435,8 +435,8 @@ public final class Models {
     }
 
     /**
-     * Returns whether a release that names the token {@code named} may release the lock with {@code
-     * token}. Nil and 0 fit every token.
+     * Returns whether the token {@code named} in a release fits the lock's current {@code token}.
+     * Nil and 0 fit every token.
      */
     public static boolean isToken(Value named, long token) {
         return !(named instanceof Value.Int(long given)) || given == 0 || given == token;

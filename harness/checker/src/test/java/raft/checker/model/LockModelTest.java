@@ -17,7 +17,7 @@ import raft.checker.history.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tests that locks follow the same rules in the lock model and in the store model. */
+/** Tests that the holder may acquire its lock again, in the lock model and in the store model. */
 final class LockModelTest {
     /** Each operation is "process function token". */
     @ParameterizedTest

@@ -123,9 +123,9 @@ public final class Samples {
     }
 
     /**
-     * Returns a valid history with unique values. Crashed operations never take effect. Nothing is
-     * removed from sets, counters always change by one, and a process that holds a lock only
-     * releases it.
+     * Returns a valid history with unique values. Operations without an answer never take effect.
+     * Nothing is removed from sets, counters always change by one, and a process that holds a lock
+     * only releases it.
      */
     public static List<HistoryEvent> valid(
             Model model, SplittableRandom random, int count, int processesMost) {
@@ -267,8 +267,8 @@ public final class Samples {
                             "delete" ->
                             Value.NIL;
                     case "release" ->
-                            // A release with a wrong token cannot take effect, so its process would
-                            // crash.
+                            // A release with a wrong token cannot take effect, so it would get no
+                            // answer.
                             unique || random.nextBoolean()
                                     ? Value.NIL
                                     : Value.of(random.nextInt(newestToken + 1));

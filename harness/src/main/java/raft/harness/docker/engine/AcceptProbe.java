@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutorService;
  * connection counts only if the process takes connections out of this queue.
  *
  * <p>The probe opens a second shell in each pod, because the pod's main shell may be busy with a
- * fault. That shell ends with its container.
+ * fault. The second shell ends when its container does.
  */
 public final class AcceptProbe {
     private static final long COMMAND_MILLIS = 5_000;
@@ -57,9 +57,9 @@ public final class AcceptProbe {
 
     /**
      * Returns a command that connects on file descriptor 3, then waits until the accept queue
-     * becomes empty or shorter. The kernel lists listening sockets (state 0A) first, and shows the
-     * length of their queues in the column rx_queue. The command starts no other program, so it is
-     * fast on a busy machine.
+     * becomes empty or shorter. In /proc/net/tcp, the kernel lists listening sockets (state 0A)
+     * first, and shows the length of their queues in the column rx_queue. The command starts no
+     * other program, so it is fast on a busy machine.
      */
     private static String command(Pod pod) {
         return """

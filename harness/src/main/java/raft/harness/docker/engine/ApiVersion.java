@@ -12,7 +12,7 @@ record ApiVersion(int major, int minor) implements Comparable<ApiVersion> {
     static final ApiVersion OLDEST_USABLE = new ApiVersion(1, 41);
 
     /**
-     * Reads "1.41".
+     * Parses a version such as "1.41".
      *
      * @throws IllegalArgumentException if the text is not two numbers
      */

@@ -31,9 +31,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Removes the services, containers, networks, volumes and images that this software created in the
- * engine. It finds them by their labels and removes nothing else. Objects get their labels when
- * they are created, so this also works after their process was killed.
+ * Removes the lab's Swarm services, containers, networks, volumes, images and cache files. It finds
+ * images by their tags, and the engine's other objects by their labels. Objects get their labels
+ * when they are created, so this also works after their process was killed.
  */
 public final class Cleaner {
     /** Temporary files and folders of image builds. The file "bootstrap.log" is kept. */

@@ -94,7 +94,7 @@ public final class Containers implements AutoCloseable {
     private static final int NETWORK_TRIES = 30;
     private static final int CONNECT_MILLIS = 1000;
 
-    /** Last number of the first node's address. */
+    /** Last byte of the first node's IP address. */
     private static final int FIRST_ADDRESS = 11;
 
     /** Default network settings, for nodes whose containers the lab creates itself. */
@@ -342,7 +342,8 @@ public final class Containers implements AutoCloseable {
         CreateVolumeCmd create =
                 engine.commands().createVolumeCmd().withName(volume).withLabels(labels);
         if (options.dataBytes() > 0) {
-            // The pod's other container keeps this volume mounted, so the data survives the node's
+            // The pod's network container keeps this volume mounted, so the data survives the
+            // node's
             // process.
             create.withDriverOpts(
                     Map.of(
@@ -506,8 +507,9 @@ public final class Containers implements AutoCloseable {
 
     /**
      * Returns the pod's own address if this machine can reach it, otherwise the published port. The
-     * forwarder behind a published port accepts connections even if the node is dead. A refused
-     * connection, which proves that nothing was done, then looks like a lost one.
+     * pod's address is better, because Docker's proxy accepts connections to a published port even
+     * if the node is dead. A refused connection, which would prove that a request had no effect,
+     * then looks like a lost connection.
      */
     private InetSocketAddress reachable(String node, String net, int port)
             throws UnknownHostException {
@@ -595,7 +597,7 @@ public final class Containers implements AutoCloseable {
                 + ")";
     }
 
-    /** Completes the logs and removes everything of this run from the engine. */
+    /** Fetches the nodes' complete logs and removes everything of this run from the engine. */
     @Override
     public void close() {
         List<CompletableFuture<Void>> ending = new ArrayList<>();

@@ -36,8 +36,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Builds the images of a pod if they are missing. Their tags are hashes of everything they are
- * built from, so nothing is built twice and no outdated image is used.
+ * Builds the images of a pod if they are missing. Their tags are hashes of the files they are built
+ * from, so nothing is built twice and any edit causes a new build.
  *
  * <p>{@code raftlab/net} is Debian with the fault tools. {@code raftlab/node} has three layers:
  * Debian's essential packages, the Java runtime, and the node's jar. A different jar (such as a
@@ -491,7 +491,7 @@ public final class Images {
             Thread.currentThread().interrupt();
             return false;
         } catch (IOException | RuntimeException e) {
-            return false; // No registry has the image; the caller tries something else.
+            return false; // The registry is unreachable or lacks the image.
         }
     }
 

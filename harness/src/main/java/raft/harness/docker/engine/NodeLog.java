@@ -83,7 +83,10 @@ public final class NodeLog {
         }
     }
 
-    /** Returns the line without its time stamp, or nothing if the line is already in the file. */
+    /**
+     * Returns the line without its time stamp, or nothing if {@code onlyNew} is set and the line is
+     * already in the file.
+     */
     private byte[] withoutTime(byte[] payload, boolean onlyNew) {
         String text = new String(payload, StandardCharsets.UTF_8);
         int space = text.indexOf(' ');

@@ -26,7 +26,7 @@ import java.util.Map;
  */
 public record Owner(
         String run, long pid, long started, String machine, String boot, String namespace) {
-    /** Label on every object; its value is the run's ID. */
+    /** Label on every object of a run; its value is the run's ID. */
     static final String RUN = "raftlab.run";
 
     /** Label on images, which belong to no run; its value is the image's tag. */

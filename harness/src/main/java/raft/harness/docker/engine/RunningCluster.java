@@ -41,7 +41,7 @@ public record RunningCluster(
         http = new TreeMap<>(http);
     }
 
-    /** Names of the reachable nodes, sorted. */
+    /** Names of the nodes that have an address in {@link #clients}, sorted. */
     public List<String> nodes() {
         return List.copyOf(clients.keySet());
     }

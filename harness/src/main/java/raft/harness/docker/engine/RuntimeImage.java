@@ -127,7 +127,7 @@ enum RuntimeImage {
                     "jlink failed: " + (lines.isEmpty() ? "" : lines.getLast().strip()));
         }
         Files.delete(log);
-        // This archive is needed only for heaps above 32 GB, and is a sixth of the runtime's size.
+        // Only heaps above 32 GB need this class-data archive, a sixth of the runtime's size.
         Files.deleteIfExists(work.resolve("jre/lib/server/classes_nocoops.jsa"));
     }
 }

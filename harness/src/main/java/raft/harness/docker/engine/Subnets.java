@@ -87,7 +87,10 @@ public final class Subnets {
         }
     }
 
-    /** Reads Linux's routing table and returns its networks in the form of {@link #overlap}. */
+    /**
+     * Reads Linux's routing table and returns its networks of size /16 or smaller, in the form
+     * 10.1.2.0/24.
+     */
     static List<String> routes(String table) {
         List<String> networks = new ArrayList<>();
         for (String line : table.lines().skip(1).toList()) {

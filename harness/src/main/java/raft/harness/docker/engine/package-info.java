@@ -1,7 +1,8 @@
 /**
- * Images, containers, networks and their removal: everything that the engine does for a cluster.
+ * Images, containers, networks and their removal: everything that the Docker engine does for a
+ * cluster.
  *
- * <p>This package must not depend on faults. Start reading at {@link
+ * <p>This package must not depend on the package {@code docker.faults}. Start reading at {@link
  * raft.harness.docker.engine.Containers}.
  */
 @NullMarked

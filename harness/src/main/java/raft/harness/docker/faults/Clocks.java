@@ -20,15 +20,16 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Changes the clocks of single node processes, from inside the process with libfaketime. The clock
- * of this machine is never changed. To check this, each proof compares the machine's wall clock
- * with its monotonic clock. The proof of an offset also checks the clocks of all other nodes.
+ * Changes the clocks of individual nodes with libfaketime, which is loaded into each node's
+ * process. The clock of this machine is never changed. To check this, each proof compares the
+ * machine's wall clock with its monotonic clock. The proof of an offset also checks the clocks of
+ * all other nodes.
  *
  * <p>There are two modes (see {@code docker/faults/run}). In the first, the wall clock is wrong by
  * an offset, which can change while the process runs. In the second, all clocks run at a wrong
  * rate, which is fixed when the process starts. A node's offset is the sum of all its active jumps
- * and strobes. Offsets must be changed only in the lane for clocks, and a rate only in its node's
- * lane.
+ * and strobes (jumps that switch on and off). Offsets must be changed only in the {@link Lane} for
+ * clocks, and a rate only in its node's lane.
  */
 final class Clocks {
 
@@ -40,7 +41,7 @@ final class Clocks {
 
     private static final long PAUSE_MILLIS = 50;
 
-    /** An idle machine answers precisely at once; a busy one needs more attempts. */
+    /** On an idle machine the first sample is precise enough; a busy one needs more attempts. */
     private static final long SAMPLE_TRIES = 30;
 
     private static final long HOST_DRIFT_MILLIS_MAX = 200;
@@ -234,8 +235,8 @@ final class Clocks {
 
     /**
      * Proves that every node's clock has the offset of its active faults, or no offset if it has
-     * none. If a target node does not answer, the result is indeterminate. Other nodes need not
-     * answer.
+     * none. Nodes whose clocks drift are skipped. If a target node does not answer, the result is
+     * indeterminate. Other nodes need not answer.
      */
     private FaultOutcome prove(List<String> nodes) {
         List<String> evidence = new ArrayList<>();
@@ -254,7 +255,7 @@ final class Clocks {
             }
             long off = Math.abs(sample.offsetMillis - expected(node));
             boolean right = off <= sample.errorMillis + 1;
-            // A measurement that is 20 ms wide cannot prove an offset of 11 ms.
+            // A sample with an error of ±10 ms cannot prove an offset of 11 ms.
             boolean sharp =
                     expected(node) == 0 || sample.errorMillis < Math.abs(expected(node)) / 2.0;
             proven &= right && (sharp || !meant);
@@ -274,8 +275,8 @@ final class Clocks {
     }
 
     /**
-     * Measures until the clock is where it should be, and returns the last sample. Returns null if
-     * the node never answered.
+     * Measures until the clock has the expected offset or the attempts run out, and returns the
+     * last sample. Returns null if the node never answered.
      */
     private @Nullable Sample settled(String node) {
         long deadline = System.nanoTime() + EFFECT_MILLIS * 1_000_000;

@@ -26,9 +26,9 @@ import java.util.stream.Collectors;
 /**
  * Drops packets on the links of one cluster, either all of them or some at random.
  *
- * <p>The rules always follow from the set of active faults: every change rewrites the whole chain
- * of every pod. If two cuts share a link, it stays closed until both are healed. Must be called
- * only from the network lane.
+ * <p>The rules always follow from the set of active faults: every change rewrites our whole
+ * iptables chain in every pod. If two cuts share a link, it stays closed until both are healed.
+ * Must be called only in the {@link Lane} for the network.
  */
 final class Cuts {
     private static final long COMMAND_MILLIS = 10_000;
@@ -48,7 +48,7 @@ final class Cuts {
     private final EveryPod everyPod;
     private final Map<Long, Dropping> active = new TreeMap<>();
 
-    /** The first error of each fault whose links could not be flipped. */
+    /** The first error in {@link #flip}, by fault ID. */
     private final Map<Long, String> failedFlips = new TreeMap<>();
 
     /**

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * faults change how the disk behaves while the process runs, through the library {@code
  * docker/faults/disk.c}. The library also records which bytes were synced. The node's files are
  * reached from the pod's other container, at {@value #FILES}. Must be called only in the node's
- * lane.
+ * {@link Lane}.
  */
 public final class Disks {
 
@@ -51,7 +51,7 @@ public final class Disks {
     private static final int SLOTS_AT = 16;
     private static final int SLOT_WORDS = 4;
 
-    /** How long to wait for a write that is not synced yet. */
+    /** How long to wait for a write or sync that the fault can affect. */
     private static final long UNSYNCED_MILLIS = 4_000;
 
     /** How long to wait for a started node to answer or to exit. */
@@ -131,8 +131,8 @@ public final class Disks {
     }
 
     /**
-     * Overwrites the lost range with zeros again, because the file was filled with zeros in
-     * advance.
+     * Overwrites a range with zeros and returns the evidence. In a file that was filled with zeros
+     * in advance, this looks as if the range was never written.
      */
     private String zeroed(String file, long from, long to) throws IOException {
         pod.shell()

@@ -79,8 +79,8 @@ public final class Injector implements AutoCloseable {
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
     /**
-     * Faults that may end a node, even after a restart. The end of such a node does not count as a
-     * crash.
+     * Faults that may make a node exit, even after a restart. While a node is listed here, its exit
+     * does not count as a crash.
      */
     private final Set<Danger> dangers = ConcurrentHashMap.newKeySet();
 
@@ -566,7 +566,7 @@ public final class Injector implements AutoCloseable {
 
     private CompletableFuture<FaultOutcome> stopAlternating(
             long id, Lane lane, Supplier<FaultOutcome> heal, String what) {
-        // Remove it first, or a turn that is queued after the heal could inject the fault again.
+        // Remove the entry first, or a turn queued after the heal could inject the fault again.
         Alternation alternation = alternations.remove(id);
         CompletableFuture<FaultOutcome> healed = lane.submit(heal);
         if (alternation == null) {

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Kills, starts, pauses and resumes the process of one node, and proves each change. Several faults
  * may keep the same node down or paused; the node runs again when the last of them is healed. Must
- * be called only in the node's lane.
+ * be called only in the node's {@link Lane}.
  */
 final class NodeProcess {
     /** Exit code of a process that SIGKILL ended: 128 + 9. */
@@ -43,7 +43,7 @@ final class NodeProcess {
     /** Faults whose pause ended early, because the paused process was killed and started again. */
     private final TreeSet<Long> overtaken = new TreeSet<>();
 
-    /** Whether a fault has hit the process, and no new process has answered since then. */
+    /** Whether a fault has ended or may still end the process. Reset once a new process answers. */
     private boolean harmed;
 
     NodeProcess(Engine engine, Pod pod, StatusProbe statuses, long startupMillis) {

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  *
  * <p>As in {@link Cuts}, the rules follow from the set of active faults. If several faults affect a
  * link, they are applied one after another, and each can be healed alone. Must be called only in
- * the lane for the network.
+ * the network's {@link Lane}.
  */
 final class PacketQueues {
     static final String NO_QUEUE =
@@ -43,9 +43,9 @@ final class PacketQueues {
     private static final int PROBES_MAX = 2_500;
 
     /**
-     * Longest delay to wait for, including jitter. If the delay is longer, the proof is that no
-     * packet arrives within {@link #SILENCE_MILLIS}. This limit is far above that time, because
-     * jitter also shortens the delay of some packets.
+     * Longest delay, including jitter, for which a proof waits until the probes arrive. A longer
+     * delay is proven if no probe arrives within {@link #SILENCE_MILLIS}. That wait is much shorter
+     * than this limit, because jitter lets some packets arrive early.
      */
     private static final int WAIT_MILLIS_MAX = 6_000;
 
@@ -60,7 +60,10 @@ final class PacketQueues {
     private final EveryPod everyPod;
     private final SortedMap<Long, Packets> active = new TreeMap<>();
 
-    /** For each node, the stages that its program runs now, by queue number. */
+    /**
+     * For each node, the faults ({@link PacketRules#stage}) that its program applies now, by queue
+     * number.
+     */
     private final Map<String, SortedMap<Integer, String>> running = new ConcurrentHashMap<>();
 
     PacketQueues(Collection<Pod> pods, ExecutorService workers) {
@@ -310,7 +313,10 @@ final class PacketQueues {
         };
     }
 
-    /** Whether the count is within four standard deviations of the expected value, and not 0. */
+    /**
+     * Whether the count is within four standard deviations of the expected value, and not 0. If
+     * other faults affect the link too, the count may be higher.
+     */
     private static boolean isShare(long count, Seen seen, int percent, boolean alone) {
         double share = percent / 100.0;
         double expected = share * seen.seen();

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /**
  * Limits the processor time and memory of one node. If several faults set a limit, the lowest one
- * applies. Must be called only in the node's lane.
+ * applies. Must be called only in the node's {@link Lane}.
  */
 final class Quotas {
     private static final long PERIOD_MICROS = 100_000;

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  * Limits the bandwidth of packets that leave a pod, with the kernel's htb queue. Each peer has its
  * own class in the queue, so one link can be limited without slowing down clients. As in {@link
  * Cuts}, the whole queue of a pod follows from the set of active faults. Must be called only in the
- * lane for the network.
+ * network's {@link Lane}.
  */
 final class Shaping {
     static final String NO_HTB =
@@ -45,8 +45,8 @@ final class Shaping {
     }
 
     /**
-     * Checks whether the kernel supports this, by trying it in a pod's own network. Leaves nothing
-     * behind.
+     * Checks whether the kernel can limit bandwidth, by trying it in a pod's own network. Leaves
+     * nothing behind.
      */
     static boolean isPossible(PodShell shell) throws IOException {
         return shell.run(

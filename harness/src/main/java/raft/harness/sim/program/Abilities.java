@@ -3,7 +3,8 @@ package raft.harness.sim.program;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The parts of the lab's protocol extension that a program supports, as reported in its init_ok.
+ * The parts of the lab's extension of Maelstrom's protocol that a program supports, as reported in
+ * its init_ok.
  *
  * @param extension whether it accepted the extension at all; if so, each message to the program
  *     also carries the time

@@ -31,12 +31,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Clients that are programs of the user. They get operations as JSON lines, as a node of {@code
- * --bin} does, and forward them to a store.
+ * Clients that are programs of the user. They get operations as JSON lines, like nodes started with
+ * {@code --bin}, and forward them to the store under test.
  *
  * <p>A program gets one request at a time, so it needs no threads. The first message that it
- * receives names its node and that node's address. The lab starts more programs for a node if all
- * others are busy. The lab handles timeouts. If a program answers too late, the lab ignores the
+ * receives names its node and that node's address. If all programs of a node are busy, the lab
+ * starts another one. The lab handles timeouts. If a program answers too late, the lab ignores the
  * answer and keeps using the program.
  */
 public final class ClientPrograms implements SystemClients {
@@ -54,7 +54,7 @@ public final class ClientPrograms implements SystemClients {
     private static final long PROBE_NANOS = 2_000_000_000L;
     private static final long PROBE_PAUSE_MILLIS = 100;
 
-    /** The first key for probes. No workload uses these keys. */
+    /** The first key for {@link #probe}; each node has its own. No workload uses these keys. */
     private static final long PROBE_KEY = 1_000_000_000;
 
     private final Program program;
@@ -69,8 +69,8 @@ public final class ClientPrograms implements SystemClients {
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
     /**
-     * Where clients send their writes after a node refused one, by the name of the client's own
-     * node.
+     * The node that gets a client's writes after one was refused. The key is the node that the
+     * client is assigned to.
      */
     private final Map<String, Node> writeTo = new HashMap<>();
 

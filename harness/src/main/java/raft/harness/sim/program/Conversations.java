@@ -23,8 +23,9 @@ final class Conversations {
     private static final List<String> NODES = List.of(LEADER, NODE, "n3");
 
     /**
-     * For example: {@code term 8 after 10/6 add 8 8: no, its log ends at index 9}, or {@code term 9
-     * vote for n3 with 10/6: yes, its log is as up to date}.
+     * A request, the expected answer and its reason. "10/6" means index 10, term 6; "add" lists the
+     * terms of new entries. For example: {@code term 8 after 10/6 add 8 8: no, its log ends at
+     * index 9}, or {@code term 9 vote for n3 with 10/6: yes, its log is as up to date}.
      */
     private static final Pattern LINE =
             Pattern.compile(

@@ -62,7 +62,7 @@ public final class Course {
 
     private Course() {}
 
-    /** Returns where the paper explains a rule, or "". */
+    /** Returns where the Raft paper explains a rule, or "". */
     public static String readAgain(String rule) {
         return READ_AGAIN.entrySet().stream()
                 .filter(entry -> rule.startsWith(entry.getKey()))

@@ -42,7 +42,7 @@ record Event(long timeNanos, long sequence, long cause, What what) implements Co
         final ActiveFault fault;
         final boolean inject;
 
-        /** The step of a rolling restart: each node stops in one step and starts in the next. */
+        /** Progress of a rolling restart: each node stops in one phase and starts in the next. */
         int phase;
 
         /** Whether the phase has begun, and when. */

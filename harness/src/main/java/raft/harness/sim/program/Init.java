@@ -17,8 +17,8 @@ record Init(String node, List<String> nodes, long millis, long seed, boolean off
     private static final int EXTENSION_VERSION = 1;
 
     /**
-     * Returns the folder of a node's disk, relative to the folder in which its processes run. It
-     * survives the processes.
+     * Returns the folder of a node's disk, relative to the folder in which its processes run. The
+     * disk outlives these processes.
      */
     static String disk(String node) {
         return "disk/" + node;

@@ -59,7 +59,7 @@ final class JsonOperations {
     /**
      * @param value the value that was read, or null
      * @param detail details of an error, or ""
-     * @param another whether another node may be able to answer
+     * @param another whether the node was temporarily unavailable, so another node is worth trying
      */
     record Answer(Ending ending, @Nullable Value value, String detail, boolean another) {
         private static Answer done(@Nullable Value value) {

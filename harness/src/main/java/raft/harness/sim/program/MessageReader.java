@@ -18,7 +18,7 @@ final class MessageReader {
     private int from;
     private int to;
 
-    /** Messages of a line that has more than one. */
+    /** Messages of the current line that were not returned yet. */
     private final ArrayDeque<Message> more = new ArrayDeque<>();
 
     MessageReader(InputStream in) {

@@ -48,7 +48,7 @@ final class NodeProcess {
         this.output = new MessageReader(process.getInputStream());
     }
 
-    /** Starts a client of a node in the current folder. */
+    /** Starts a client program for a node. It runs in the lab's working directory. */
     static NodeProcess client(Program program, String node, Path folder) throws IOException {
         return new NodeProcess(
                 ProcessGuard.command(program.command(), node, folder),

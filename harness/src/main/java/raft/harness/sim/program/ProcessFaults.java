@@ -21,7 +21,7 @@ final class ProcessFaults {
 
     /**
      * How long a kill may wait for the next write to disk. After that, the process is killed
-     * between two steps.
+     * anyway.
      */
     private static final long SAVE_NANOS = 300_000_000;
 
@@ -32,8 +32,9 @@ final class ProcessFaults {
     }
 
     /**
-     * Returns the kinds of faults that cannot be injected into these programs, and why. Kills are
-     * left out if the program would lose its state, unless {@code killsAll} allows them.
+     * Returns the kinds of faults that cannot be injected into these programs, and why. Kills,
+     * stops and restarts count as impossible if the program would lose its state, unless {@code
+     * killsAll} allows them.
      *
      * @param killsAll whether to kill programs even if they keep their state only in memory
      */

@@ -35,8 +35,8 @@ final class ProcessGuard {
     private static final String FOLDER = "raftlab-" + LAB + "-";
 
     /**
-     * Folders in memory are enough, because no run simulates a power loss. A sync takes no time
-     * there.
+     * Folders in memory are enough, because no run of programs simulates a power loss. A sync takes
+     * no time there.
      */
     private static final Path MEMORY = Path.of("/dev/shm");
 

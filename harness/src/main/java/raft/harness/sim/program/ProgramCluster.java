@@ -45,7 +45,7 @@ import java.util.function.Consumer;
  * uses the real clock, {@link StepCluster} jumps from event to event.
  */
 abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
-    /** The name to which a program sends its steps. */
+    /** The "dest" of messages for the lab itself, such as the one that ends a step. */
     static final String LAB = "lab";
 
     /** The rule name for errors of a program that do not concern Raft. */
@@ -60,7 +60,9 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
      */
     private static final long LATE_COPY_NANOS = 1_000_000_000;
 
-    /** Maximum size of a node's log. A larger one is endless output and would fill the disk. */
+    /**
+     * Maximum size of a node's log file. More counts as endless output, which would fill the disk.
+     */
     private static final long LOG_BYTES_MAX = 1 << 30;
 
     final ProgramSettings settings;
@@ -84,8 +86,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     private Judgment broken = Judgment.VALID;
 
     /**
-     * Where clients send their writes after a node refused one, by the name of the client's own
-     * node.
+     * The node that gets a client's writes after one was refused. The key is the node that the
+     * client is assigned to.
      */
     private final Map<String, ProgramNode> writeTo = new HashMap<>();
 

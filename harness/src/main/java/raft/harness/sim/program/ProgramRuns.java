@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 public final class ProgramRuns {
     /**
      * How long clients wait for an answer. It is short, so that clients write through a new leader
-     * while the old one still answers. Only then do stale reads show.
+     * while the old leader still answers. Only then do stale reads show.
      */
     public static final long TIMEOUT_NANOS = 500_000_000;
 
@@ -71,8 +71,8 @@ public final class ProgramRuns {
     }
 
     /**
-     * Like {@link #code}, but for time travel: the program runs again only after a change, see
-     * {@link StepMemory}.
+     * Like {@link #code}, but for time travel: remembered answers are replayed until the program's
+     * input differs, see {@link StepMemory}.
      */
     public NodeCode travelCode() {
         StepMemory memory = new StepMemory();
@@ -81,7 +81,8 @@ public final class ProgramRuns {
 
     /**
      * Gives a node's processes their own folder, because they may outlive the cluster's folder.
-     * Each answer includes what they printed on standard error, so that both are remembered.
+     * Each answer includes what they printed on standard error, so that {@link StepMemory}
+     * remembers that text too.
      */
     private StepNode apart(ProgramNode node) {
         Path folder = temporaryFolder();

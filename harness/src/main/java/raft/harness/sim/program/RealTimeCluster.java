@@ -21,8 +21,8 @@ import java.util.function.Consumer;
  */
 public final class RealTimeCluster extends ProgramCluster {
     /**
-     * Maximum number of messages that the lab has not handled yet. At this limit, the programs must
-     * wait.
+     * Maximum number of messages that the lab has not handled yet. At this limit, the lab stops
+     * reading the programs' output.
      */
     private static final int INCOMING_MAX = 20_000;
 
@@ -194,7 +194,7 @@ public final class RealTimeCluster extends ProgramCluster {
                             node
                                     + " floods the network: it sent more than "
                                     + FLOOD_PER_SECOND
-                                    + " messages in a second, but got only "
+                                    + " messages in a second, but received only "
                                     + life.linesThisSecond);
                 } else if (!Init.isAnswer(message)) {
                     sent(node, message);

@@ -27,7 +27,7 @@ class StepCluster extends ProgramCluster implements Steppable {
     private static final long CLIENT_MIN_NANOS = 20_000;
     private static final long CLIENT_MAX_NANOS = 200_000;
 
-    /** In the course, all nodes must agree after this time without faults. */
+    /** In the course, nodes have this long without faults to elect a leader and catch up. */
     private static final long SETTLING_NANOS = 2_000_000_000;
 
     private final List<Seat> seats = new ArrayList<>();
@@ -48,7 +48,7 @@ class StepCluster extends ProgramCluster implements Steppable {
         /** Number of the newest timer. Wake-ups of older timers are ignored. */
         long timer;
 
-        /** Whether the next process must have everything that this one has reported. */
+        /** Whether the node must recover its reported term, vote and log when it restarts. */
         boolean mustRecover;
 
         /** When the program wants to be woken, on its own clock. */
@@ -341,8 +341,9 @@ class StepCluster extends ProgramCluster implements Steppable {
     }
 
     /**
-     * In the course, checks that the nodes agree, which gives a more precise error message. In
-     * other runs, the final reads are enough to show that the cluster works again.
+     * In the course, checks that there is a leader and that all logs have caught up. This gives a
+     * precise error message. In other runs, the final reads are enough to show that the cluster
+     * works again.
      */
     @Override
     public void demandLiveness() {

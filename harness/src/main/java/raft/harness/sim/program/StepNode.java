@@ -7,7 +7,8 @@ interface StepNode {
     /**
      * The answer of a process to one line.
      *
-     * @param messages everything that it sent, including the step
+     * @param messages everything that it sent, including the {@code step} message that ends its
+     *     answer
      * @param problem why it did not finish its step, or ""
      * @param stderr what it printed on standard error; only time travel collects this
      */

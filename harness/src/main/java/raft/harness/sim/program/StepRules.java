@@ -166,8 +166,8 @@ final class StepRules {
         if (begins && state.role().equals("leader")) {
             leadsSinceMillis[node.number] = nowMillis;
             int votes = rules.votes(node.name, state.term());
-            // A program that reports no votes is not checked. The course's fixed leader is never
-            // elected.
+            // Skip a leader that reports no vote for itself: its program may not report votes,
+            // or it is the course's fixed leader, which is never elected.
             if (node.name.equals(state.vote()) && votes <= nodes.size() / 2) {
                 rules.broken(
                         "election (§5.2)",

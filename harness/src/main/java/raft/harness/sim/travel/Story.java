@@ -97,7 +97,7 @@ public final class Story {
     }
 
     /**
-     * Repeats a run that failed, and tells how it came about.
+     * Replays a failed run, and tells how the failure came about.
      *
      * @param code the code that the run used
      * @param untilNanos virtual time at which to stop if no rule has broken by then

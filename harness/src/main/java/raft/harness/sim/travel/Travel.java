@@ -36,10 +36,10 @@ import java.util.function.BooleanSupplier;
  * the same options and decisions again up to there. A user can also change what happens to a single
  * pending message, timer or fsync.
  *
- * <p>The decisions of a loaded run happen after the same event as in the original run. After a
- * user's change, the numbers of the events no longer match, so the remaining decisions happen at
- * their virtual time. The clients then still do the same, and every difference is a consequence of
- * the change.
+ * <p>Each {@link Decision} of a loaded run happens after the same event as in the original run.
+ * After a user's change, the numbers of the events no longer match, so the remaining decisions
+ * happen at their virtual time. The clients then still send the same requests, but skip those that
+ * fall due while they wait for an answer. Every difference is a consequence of the change.
  *
  * <p>A new decision after going back discards the user's later decisions, but not those of the
  * loaded run.
@@ -104,8 +104,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     private ArrayDeque<Decision> future;
 
     /**
-     * Minimum number of events that the waypoint is behind the current event. The next constant is
-     * how much further it may fall behind.
+     * A new {@link Waypoint} is this many events behind the current event. It moves up when it has
+     * fallen {@link #WAYPOINT_LAG_MAX_EVENTS} further behind.
      */
     private static final long WAYPOINT_EVENTS = 4_000;
 
@@ -143,10 +143,10 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         record Changed(Moment moment) implements Told {}
     }
 
-    /** Whether a user's decision was made before some decision of the loaded run. */
+    /** Whether the user made a decision while the loaded run still had decisions left. */
     private boolean diverged;
 
-    /** True while the past is repeated. Completions are then not returned again. */
+    /** True during a jump to another event or time. {@link #poll} gets no completions from it. */
     private boolean repeating;
 
     /**
@@ -486,7 +486,10 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         return end;
     }
 
-    /** Returns when the last decision of the loaded run happens; 0 if no run was loaded. */
+    /**
+     * Returns the time of the last decision that belongs to the loaded run or is still in the
+     * future; 0 if there is none.
+     */
     public long scriptEndNanos() {
         long end = 0;
         for (Decision decision : future) {
@@ -748,7 +751,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         return decisions().stream().filter(Decision::byHand).toList();
     }
 
-    /** Returns whether the past is being repeated, so that listeners receive nothing new. */
+    /** Returns whether a jump to another event or time is in progress, backwards or forwards. */
     public boolean isRepeating() {
         return repeating;
     }

@@ -1,8 +1,8 @@
 /**
  * Time travel in a simulated run, and changing the run by hand.
  *
- * <p>A run consists of its options, the decisions of its script and the decisions of the user.
- * Going back means running these again up to an earlier event.
+ * <p>A session consists of the options, the recorded decisions (requests, faults) of a loaded run,
+ * and the decisions of the user. Going back means running these again up to an earlier event.
  *
  * <p>This package must not use the node's classes or real clocks. Start reading at {@link
  * raft.harness.sim.travel.Travel}.

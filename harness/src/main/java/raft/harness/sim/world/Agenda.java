@@ -63,7 +63,9 @@ final class Agenda {
         return all;
     }
 
-    /** Removes and returns the event with this number, or returns null if there is none. */
+    /**
+     * Removes and returns the event with this sequence number, or returns null if there is none.
+     */
     @Nullable Happening remove(long sequence) {
         for (Happening happening : all()) {
             if (happening.sequence() == sequence) {

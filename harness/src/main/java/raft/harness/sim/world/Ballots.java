@@ -18,8 +18,8 @@ import java.util.TreeMap;
 
 /**
  * Checks elections: which nodes may start one, and which candidates may get a vote (§5.2, §5.4.1,
- * thesis §4.2.3 and §9.6). The rules use the messages and the nodes' logs, not what a node reports
- * about itself.
+ * thesis §4.2.3 and §9.6). The rules take logs, votes and members from the node's {@link Shadow}.
+ * Only its current role, term and leader come from the node itself.
  *
  * <p>A step can process several events, and the log or the leader may change between two of them.
  * If such a change could justify what the node did, the check reports nothing.

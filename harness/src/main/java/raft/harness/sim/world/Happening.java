@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param life the process that the event belongs to; null if the event survives a restart
  * @param payload data that depends on the kind
  * @param from number of the sending node, or -1
- * @param cause number of the event that planned this one; 0 if it came from outside the simulation
+ * @param cause position in the run (not the sequence) of the event that planned this one; 0 if it
+ *     came from outside the simulation
  */
 record Happening(
         long timeNanos,
@@ -38,7 +39,7 @@ record Happening(
         DISK_WORK
     }
 
-    /** Returns the same event at another time, with a new number. */
+    /** Returns the same event at another time, with the given sequence number. */
     Happening at(long newTimeNanos, long newSequence) {
         return new Happening(newTimeNanos, newSequence, kind, node, life, payload, from, cause);
     }

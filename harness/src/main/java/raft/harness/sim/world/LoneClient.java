@@ -178,7 +178,7 @@ final class LoneClient {
 
     /**
      * Returns whether the store may have evicted this session because enough other sessions were
-     * used after it. The store's limit need not be exact, so half the limit is enough.
+     * used after it. To allow inexact eviction, half of the store's session limit counts as enough.
      */
     private boolean mayBeEvicted() {
         List<Entry> log = world.watch.committed();

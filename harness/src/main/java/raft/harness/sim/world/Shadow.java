@@ -263,14 +263,14 @@ final class Shadow {
 
     /**
      * Where this member's log ended when it lost its disk; null if it has not lost its disk, or was
-     * removed since. The other nodes reject the promises of such a member.
+     * removed since. The other nodes reject the votes and acknowledgements of such a member.
      */
     @Nullable LogEnd diskLostAt;
 
     /** Writes that were not finished when the process ended. They may or may not have survived. */
     private List<LogWrite> perhaps = List.of();
 
-    /** When this node last heard from each other node, by number. CheckQuorum depends on this. */
+    /** When this node last heard from each node, indexed by node number. */
     long[] heardNanos = new long[0];
 
     /** Number of terms that this node started since it last heard from a majority. */

@@ -402,7 +402,7 @@ final class SimAdministration {
 
     // ---- State of the cluster ----
 
-    /** Returns the leader with the highest term, or null. */
+    /** Returns the leader with the highest term that is not paused, or null. */
     private @Nullable SimNode leader() {
         SimNode newest = null;
         long term = -1;

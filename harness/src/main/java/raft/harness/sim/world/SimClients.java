@@ -199,7 +199,7 @@ final class SimClients {
 
     /**
      * Plans an event after a random delay. The delay depends only on the operation, so removing one
-     * operation does not change the others.
+     * operation does not change the delays of the others.
      */
     private void plan(Happening.Kind kind, @Nullable SimNode node, Op op, Object payload) {
         long draw =

@@ -367,7 +367,7 @@ public final class SimCluster implements Steppable {
         return options.upkeep().leaseDriftPercent() >= 0;
     }
 
-    /** Returns the number of the initial member whose clock is the slowest if leases are on. */
+    /** Returns the number of the initial member that gets the slowest clock in runs with leases. */
     int slowestNumber() {
         return Keyed.below(Keyed.key(options.seed(), Purpose.DRIFT, -1, 0, 0), options.nodeCount());
     }
@@ -393,7 +393,10 @@ public final class SimCluster implements Steppable {
         return founders.contains(node.id) ? founders : Configuration.NONE;
     }
 
-    /** Returns the member {@code steps} places after {@code name}, wrapping around. */
+    /**
+     * Returns the initial member {@code steps} places after {@code name}, wrapping around. If that
+     * node is not a voter any more, returns some voter.
+     */
     SimNode memberAfter(String name, int steps) {
         List<String> names = nodes();
         return memberFor(names.get((names.indexOf(name) + steps) % names.size()));
@@ -689,9 +692,9 @@ public final class SimCluster implements Steppable {
      * The operators then remove the member.
      *
      * <p>Also does nothing in two cases that our node is known not to handle. First, some node does
-     * not know the newest configuration yet, so it would trust the empty disk. Second, some node
-     * uses a configuration that a later leader dropped, so it may need this member's vote to elect
-     * a leader.
+     * not know the newest configuration yet, so it would count the member's votes despite the empty
+     * disk. Second, some node uses a configuration that a later leader dropped, so an election may
+     * need this member's vote.
      */
     void losesDisk(SimNode node) {
         long newest = watch.membersIndex();
@@ -853,7 +856,7 @@ public final class SimCluster implements Steppable {
     public void demandLiveness() {
         long timeout = options.electionTimeoutNanos();
         healAll();
-        // An unfinished fsync may be so slow that its leader still steps down.
+        // A slow fsync that began before the healing may still make the leader step down.
         long settling = options.disk().slowMaxNanos();
         // An operator's request may still arrive and move the leadership.
         settling += options.network().slowMaxNanos() + 4 * timeout;
@@ -984,7 +987,10 @@ public final class SimCluster implements Steppable {
 
     private List<SimNode> members = List.of();
 
-    /** Returns the voters of the leader's configuration, or the initial ones without a leader. */
+    /**
+     * Returns the voters of the leader's configuration, or the initial voters if there is no
+     * leader.
+     */
     @SuppressWarnings("ReferenceEquality") // Cheap, and enough here.
     private List<SimNode> members() {
         for (SimNode node : nodes) {

@@ -58,7 +58,7 @@ final class SimDisk implements Disk {
     /** Whether the next sync fails. The one after it succeeds, as on Linux after a write error. */
     boolean nextSyncFails;
 
-    /** Whether such a sync has failed since the node started. */
+    /** Whether {@link #nextSyncFails} made a sync fail since the process started. */
     private boolean syncFailed;
 
     int renamedCount;
@@ -96,13 +96,16 @@ final class SimDisk implements Disk {
         }
     }
 
-    /** A name and the file that had it before a change, or null. */
+    /** A name and the file that had it before a change. The file is null if the name was unused. */
     private record Named(String name, @Nullable Content before) {}
 
     /** An unsynced, atomic change of one or two names, which a power loss may undo. */
     private record Rename(List<Named> names) {}
 
-    /** Returns a mark for all writes so far. {@link #completeSync} makes them durable. */
+    /**
+     * Returns a mark for all writes so far. {@link #completeSync} makes them durable if an fsync of
+     * their file has begun.
+     */
     long syncMark() {
         return writeCount;
     }

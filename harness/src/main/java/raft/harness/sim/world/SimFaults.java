@@ -553,7 +553,8 @@ final class SimFaults {
     }
 
     /**
-     * Returns the voters in the log of each node. Any of these configurations may be active now.
+     * Returns the voters of the newest configuration in each node's log. Any of these
+     * configurations may be active now.
      */
     private Set<List<String>> configurations() {
         return nodes.stream()

@@ -66,7 +66,10 @@ final class SimNode {
     /** Pause before a full disk is tried again, as in the node's threads. */
     private static final long FULL_DISK_RETRY_NANOS = 500_000_000;
 
-    /** Time between a write and the sync of the log's mark, as in the node's thread. */
+    /**
+     * Time between a write and the sync of the log's mark (the file that says how far the log is
+     * durable), as in a real node.
+     */
     private static final long MARK_NANOS = 100_000_000;
 
     /** A slow snapshot may take this many times as long as a normal one. */
@@ -91,7 +94,10 @@ final class SimNode {
     private final Log log;
     private final int driftPpm;
 
-    /** How much faster than true time the clocks run. The next two fields say since when. */
+    /**
+     * How much faster than true time the clocks run. The next two fields say when this rate began,
+     * in true and in local time.
+     */
     private long ratePpm;
 
     private long rateSinceNanos;
@@ -106,8 +112,8 @@ final class SimNode {
     long extraSyncNanos;
 
     /**
-     * Percentage of the next write that reaches the disk before the power fails; -1 if no power
-     * loss is planned.
+     * Percentage of the unsynced bytes that survive the power loss planned for the next write; -1
+     * if none is planned.
      */
     int powerLostKeepingPercent = -1;
 
@@ -130,7 +136,7 @@ final class SimNode {
     /** The connections of the current process, or of the last one. */
     private @Nullable SimPeers peers;
 
-    /** Number of active faults that keep the process down, and of those that pause it. */
+    /** Number of active faults that keep the process down. */
     int killCount;
 
     int pauseCount;
@@ -183,13 +189,13 @@ final class SimNode {
 
         final LogWriter writer;
 
-        /** A piece of a snapshot did not fit on the disk. */
+        /** Whether a chunk of a received snapshot did not fit on the disk. */
         boolean lacksPieces;
 
         /** Whether Raft was told that the disk is full. */
         boolean diskIsFull;
 
-        /** Whether the next segment is being prepared or waits for space. */
+        /** Whether the log's next segment is being prepared or waits for disk space. */
         boolean preparesSpare;
 
         /** Whether a sync of the log's mark is planned. */
@@ -240,7 +246,9 @@ final class SimNode {
 
     /** A request inside the node. */
     class Call extends ClientCall {
-        /** The workload's client that waits; null for operators and the lone client. */
+        /**
+         * The request as the workload's client sent it; null for operators and {@link LoneClient}.
+         */
         private final SimClients.@Nullable Asked asked;
 
         /** The cluster's commit index when the request arrived. */
@@ -578,7 +586,7 @@ final class SimNode {
         return life != null && shadow.lostUpTo == null && !hasLostDisk();
     }
 
-    /** Returns whether recovery had to repair the log. */
+    /** Returns whether recovery may have had to repair the log. */
     private boolean isMended(Recovered recovered) {
         return torn || (recovered.snapshot() != null && recovered.entries().isEmpty());
     }
@@ -619,7 +627,7 @@ final class SimNode {
     /**
      * Cuts the machine's power.
      *
-     * @param keptPercent share of the unsynced writes that reached the disk
+     * @param keptPercent share of the unsynced bytes that reached the disk
      * @return what was lost, or null if the process was already down for another reason
      */
     SimDisk.@Nullable Loss lostPower(int keptPercent) {
@@ -741,7 +749,8 @@ final class SimNode {
 
     /**
      * Processes the inputs that arrived during a pause. Some randomly chosen connections are not
-     * read until the next turn. So a deposed leader can see a client's read before the new term.
+     * read until the next turn. So a deposed leader can see a client's read before it learns of the
+     * new term.
      */
     private void wake(Life current) {
         long draw = Keyed.key(world.options.seed(), Purpose.WAKING, number, 0, ++turnCount);
@@ -1250,8 +1259,8 @@ final class SimNode {
                 survival.perhapsLook(current);
             }
             case Input.Core(Event.SnapshotSpoilt(long index, long _)) -> {
-                // The simulated network damages nothing. But if a piece did not fit on the disk,
-                // the next ones are useless.
+                // The simulated network damages nothing. But a snapshot is incomplete if one of its
+                // chunks did not fit on the disk.
                 current.lacksPieces |= disk.fullCount > 0;
                 if (!current.lacksPieces) {
                     world.watch.broken(
@@ -1271,7 +1280,7 @@ final class SimNode {
         }
     }
 
-    /** Writes a group, and tries again later if the disk is full. */
+    /** Writes all waiting log writes as one group, and tries again later if the disk is full. */
     private void writeGroup(Life current) {
         int renamedCount = disk.renamedCount;
         int replacedCount = disk.replacedCount;
@@ -1300,7 +1309,7 @@ final class SimNode {
         world.plan(world.nowNanos() + fsyncNanos(), Happening.Kind.FSYNC, this, current, null, -1);
     }
 
-    /** Work of the node's other disk threads. */
+    /** Disk work that a real node does in background threads. */
     enum DiskWork {
         WRITE_LOG,
         PREPARE_SPARE,
@@ -1393,7 +1402,7 @@ final class SimNode {
         takeInputs(current);
     }
 
-    /** Does what the node's other threads do for the writer of the log. */
+    /** Handles the log writer's callbacks, which in a real node go to other threads. */
     private final class LogOutputs implements LogWriter.Outputs {
         private final Life current;
 

@@ -36,8 +36,8 @@ final class SimPeers {
     private final @Nullable Hello[] greetings;
 
     /**
-     * Whether the promises of each node count. This changes only with the members, so it is not
-     * computed for every message.
+     * Whether each node's promises (votes and acknowledgements) count. They do not if it has lost
+     * its disk. Computed only for a new connection or new members, not for every message.
      */
     private final boolean[] trusted;
 

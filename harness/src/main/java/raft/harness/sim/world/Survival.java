@@ -11,11 +11,11 @@ import raft.storage.Wal;
 import java.io.IOException;
 
 /**
- * Checks whether a node would keep its promises if it crashed at this moment. The check opens a
- * copy of the node's disk, so the node itself continues.
+ * Checks whether a node would recover its durable term, vote and entries if it crashed at this
+ * moment. The check opens a copy of the node's disk, so the node itself continues.
  *
- * <p>A file that is deleted too early is missing only for a moment, and a real crash would hardly
- * ever hit that moment.
+ * <p>Random crashes are not enough: a file that is deleted too early is needed only for a moment,
+ * and they would hardly ever hit that moment.
  */
 final class Survival {
     /** The n-th call of {@link #perhapsLook} checks with a probability of about this number / n. */

@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 /**
  * Checks the rules that only a simulator can check, after every step. It compares what a node
  * claims with what the simulator knows, for example which writes are durable. {@link RaftRules} has
- * the rules for every Raft, and collects the broken ones. Most rule names cite a section of the
- * Raft paper or the thesis.
+ * the rules for every Raft, and collects the violations that both classes find. Most rule names
+ * cite a section of the Raft paper or the thesis.
  */
 final class Watch {
     /**
@@ -100,8 +100,8 @@ final class Watch {
     }
 
     /**
-     * Records that a node stopped because of a bug. If it checked a rule itself, the message begins
-     * with the rule's name.
+     * Records that a node stopped because of a bug. If one of the node's own checks failed, the
+     * exception's message begins with the rule's name.
      */
     void crashed(SimNode node, Throwable cause) {
         String message = String.valueOf(cause.getMessage());
@@ -231,7 +231,7 @@ final class Watch {
                         "snapshot (§7)",
                         node,
                         () ->
-                                "lets its log begin after index "
+                                "compacts its log up to index "
                                         + index
                                         + " of term "
                                         + term
@@ -246,7 +246,7 @@ final class Watch {
                                         + index
                                         + " of term "
                                         + term
-                                        + ", where it holds an entry of term "
+                                        + ", although its own entry at that index has term "
                                         + log.termAt(index));
                 if (!keepsSuffix) {
                     staysAcknowledged(node, log, index);
@@ -267,8 +267,9 @@ final class Watch {
                     world.census.reached(Sometimes.CONFIGURATION_CUT_OFF);
                 }
                 staysAcknowledged(node, log, from - 1);
-                // A node that has not reached the term of the commit may truncate the entry at an
-                // old leader's request. That is safe: the entry was committed without this node's
+                // A node may truncate a committed entry at an old leader's request if its term is
+                // older than the term in which the entry was committed. That is safe: the entry was
+                // committed without this node's
                 // copy.
                 if (from <= committed.size()
                         && log.term >= committedInTerm.get((int) from - 1)
@@ -324,7 +325,10 @@ final class Watch {
 
     // ---- Promises ----
 
-    /** Checks that a message is sent only after its promise is durable (§5.1, thesis §3.8). */
+    /**
+     * Checks that a message is sent only after the term, vote or entries that it confirms are
+     * durable (§5.1, thesis §3.8).
+     */
     void sent(SimNode node, NodeId to, Message message) {
         Shadow.Copy durable = node.shadow.durable;
         require(
@@ -384,11 +388,11 @@ final class Watch {
                     broken(
                             "reads are linearizable (thesis §6.4)",
                             node.id
-                                    + " answers in term "
+                                    + " replies in term "
                                     + term
-                                    + " to round "
+                                    + " to heartbeat round "
                                     + round
-                                    + " of heartbeats, which it has not received in that term");
+                                    + ", which it has not received in that term");
                 }
             }
             default -> {}
@@ -855,7 +859,7 @@ final class Watch {
                                 + ", which is the command of another client");
     }
 
-    /** Counts a read that a leader serves because of its lease. */
+    /** Counts a lease read that arrives while the leader holds its lease. */
     void leaseUsed(SimNode node) {
         world.census.reached(Sometimes.READ_BY_LEASE);
         if (contactNanos(node) > world.options.electionTimeoutNanos() / 2) {

@@ -225,7 +225,7 @@ function scatter() {
     if (ms < low) low = ms;
     if (ms > high) high = ms;
   }
-  // Sorted by end time, so that only visible operations are visited. Their logarithms are computed once.
+  // Sorted by end time, so that only visible operations are visited. The logarithm of each latency is computed once.
   for (const group of groups) {
     const list = Int32Array.from(group.list).sort((m, n) => end[m] - end[n]);
     group.at = Float64Array.from(list, i => end[i]);

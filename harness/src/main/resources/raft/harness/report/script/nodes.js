@@ -80,7 +80,7 @@ function drawLogLines(node, row) {
   }
 }
 
-/* Changes that the node reported: votes as arrows if there are no messages, and removed log entries. */
+/* Draws a mark for each truncation of the node's log. If no messages were recorded, also draws the node's votes as arrows. */
 function drawChanges(node, row) {
   for (const [when, topic, , value] of node.changes) {
     if (when < view.from || when > view.to) continue;
@@ -217,7 +217,7 @@ function drawFailures() {
   }
 }
 
-/* The name of a broken rule, on the side of its line that has more room. */
+/* Draws the name of a broken rule to the left of its line, or to the right if it does not fit there. */
 function drawRule({ rule, to, nodes }) {
   const text = fitText("✗ " + rule, (W - LABEL) * 0.7),
     width = c.measureText(text).width + 12,

@@ -5,7 +5,7 @@ const REPLAY_MILLIS = 10_000;
 let moment = failures.length ? failures[0].to : runStart;
 let playing = 0;
 
-/* Clients that got an answer know the log index of their write. Containers report no other content of their logs. */
+/* The acknowledged writes, by "index/term". Nodes in containers do not report their log entries, so the table shows these writes. */
 const writtenAt = new Map();
 for (let i = 0; i < N; i++)
   if (O.log && O.log[i] && outcome[i] === 1 && !brings(f(i))) writtenAt.set(O.log[i] + "/" + O.term[i], title(i));

@@ -39,7 +39,7 @@ function layout() {
   y += faultCount * 18 + (faultCount ? 8 : 0);
   rows.lanes = { y, h: lanes.length * laneHeight, each: laneHeight };
   y += rows.lanes.h + 10;
-  // The rows are far apart, so that the arrows between them can be followed.
+  // The nodes' rows are far apart, so that the arrows between them can be followed.
   const nodeHeight = box < 560 ? 38 : 46;
   rows.nodes = { y, h: D.nodes.length * nodeHeight, each: nodeHeight };
   y += rows.nodes.h;

@@ -19,7 +19,7 @@ const failures = D.failures.map(([from, to, rule, words]) => ({
 }));
 const failing = failures.length ? failureView(failures[0]) : null;
 
-/* Returns the part of the run to show for a failure: the whole failure, if its messages can still be told apart. */
+/* Returns the part of the run to show for a failure. For a long failure, this is only its end, so that the messages stay readable. */
 function failureView({ from, to }) {
   const MESSAGES_BEFORE = innerWidth < 600 ? 50 : 120;
   const before = D.messages.filter(message => message[0] <= to);

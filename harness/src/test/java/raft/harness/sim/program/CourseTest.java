@@ -12,8 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Makes the typical mistakes of the course in the example program. Each must be found in its
- * chapter, with a message that names it.
+ * Plants typical mistakes in the example program. The course must find each mistake in its chapter,
+ * with a message that names the mistake.
  */
 final class CourseTest {
     private static final Abilities ALL = new Abilities(true, true, true);

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 class ProcessGuardTest {
     /**
-     * Main program of a second lab. It prints a temporary folder and the process ID of a program
+     * Plays the lab in a second JVM. It prints a temporary folder and the process ID of a program
      * that it started, then waits to be killed. The program ends when its input is closed, but
      * leaves a child with an empty environment.
      */
