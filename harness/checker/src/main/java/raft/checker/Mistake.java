@@ -58,7 +58,13 @@ final class Mistake {
             case STAND_APART -> stale(3, 2);
             case WAS_NEVER_WRITTEN, WAS_NEVER_ADDED, WAS_NEVER_ENQUEUED ->
                     refusedWrite(events, call(0), answer(0)) == null
-                            ? kind("Invented value") + did(0) + ", which was never written."
+                            ? kind("Invented value")
+                                    + did(0)
+                                    + (reason == Contradiction.WAS_NEVER_ADDED
+                                            ? ", with an element that no client had added."
+                                            : reason == Contradiction.WAS_NEVER_ENQUEUED
+                                                    ? ", which no client had enqueued."
+                                                    : ", which was never written.")
                             : kind("Refused write") + did(0) + ", but this write had been refused.";
             case WAS_WRITTEN_ONLY_LATER ->
                     kind("Value from the future") + did(0) + " before it was written.";
@@ -70,9 +76,13 @@ final class Mistake {
             case WAS_NOT_EMPTY ->
                     kind("Lost element") + who(0) + " found the queue empty, but it was not.";
             case WAS_HELD ->
-                    kind("Broken lock") + who(0) + " and " + who(1) + " held it at the same time.";
+                    kind("Broken lock")
+                            + client(0)
+                            + " and "
+                            + client(1)
+                            + " held it at the same time.";
             case RELEASED_WITHOUT_HOLDING ->
-                    kind("Broken lock") + who(0) + " released it without holding it.";
+                    kind("Broken lock") + client(0) + " released it without holding it.";
             case NAMED_ANOTHER_TOKEN, GOT_ANOTHER_TOKEN, TOKEN_FELL ->
                     kind("Wrong fencing token") + did(0) + ".";
             case HOLDS_IT_TOO_OFTEN ->
@@ -218,7 +228,11 @@ final class Mistake {
     private String who(int culprit) {
         HistoryEvent end = end(culprit);
         String node = end.node() == null ? call(culprit).node() : end.node();
-        return node == null ? "process " + call(culprit).process() : node;
+        return node == null ? client(culprit) : node;
+    }
+
+    private String client(int culprit) {
+        return "process " + call(culprit).process();
     }
 
     /** Returns what a client asked for, for example "append 5". */

@@ -27,15 +27,15 @@ import java.util.Arrays;
  * block is called backward and can be at any point of [s, f]. Two blocks must each come before the
  * other if and only if both are forward and overlap, or if a forward one contains a backward one.
  *
- * <p><em>Crashed operations</em>: a crashed write or cas counts only if its value was observed. Any
- * other can be left out, and a possible order stays possible.
+ * <p><em>Crashed operations</em> (those with an unknown outcome): a crashed write or cas counts
+ * only if its value was observed. Any other can be left out, and a possible order stays possible.
  *
- * <p><em>Refused cas</em> are ignored at first. A violation among the other operations is certain.
- * Afterwards, each refused cas must be put where the register does not have the value that it
- * expected. For that, each operation gets the earliest point that the order allows. A refused cas
- * then fits, unless the register had the expected value during its whole interval. If one does not
- * fit, {@link Mending} repairs the order around it. If that fails, there is no verdict and a search
- * must decide.
+ * <p><em>Refused cas</em> (those whose comparison failed) are ignored at first. A violation among
+ * the other operations is certain. Afterwards, each refused cas must be put where the register does
+ * not have the value that it expected. For that, each operation gets the earliest point that the
+ * order allows. A refused cas then fits, unless the register had the expected value during its
+ * whole interval. If one does not fit, {@link Mending} repairs the order around it. If that fails,
+ * there is no verdict and a search must decide.
  */
 final class UniqueValues {
     private static final int NONE = -1;
@@ -338,7 +338,8 @@ final class UniqueValues {
         int at = 0;
         for (int culprit : culprits) {
             if (culprit != NONE) {
-                // If a culprit crashed, keep all events: the operation that observed it may end at
+                // If a culprit crashed, report the violation at the last event: the operation that
+                // observed it may end at
                 // any time.
                 int last = part.part().events().length - 1;
                 at = Math.max(at, Math.min(last, part.returns()[culprit]));

@@ -237,6 +237,18 @@ class ExplanationTest {
     }
 
     @Test
+    void brokenLockNamesItsHoldersNotTheirNode() {
+        List<HistoryEvent> events = new ArrayList<>();
+        add(events, 1, "acquire", 3, Value.NIL, "n1", 0);
+        add(events, 2, "acquire", 3, Value.NIL, "n1", 20);
+
+        var violation = (Verdict.Violation) checked(events, Models.named("lock"));
+
+        assertThat(violation.explanation().summary())
+                .matches("(?s)Broken lock of key 3: process [12] and process [12] held it.*");
+    }
+
+    @Test
     void readThatGoesBackInTimeNamesBothValues() {
         List<HistoryEvent> events = new ArrayList<>();
         add(events, 1, "write", 5, Value.of(516), "n1", 0);

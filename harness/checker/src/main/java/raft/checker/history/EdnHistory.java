@@ -47,6 +47,13 @@ final class EdnHistory {
                 break;
             }
             if (vector && in.peek() == close) {
+                in.next();
+                Edn.skipSpace(in);
+                if (!in.atEnd()) {
+                    throw in.error(
+                            "text follows the vector of operations; put all operations into one"
+                                    + " vector");
+                }
                 break;
             }
             event();

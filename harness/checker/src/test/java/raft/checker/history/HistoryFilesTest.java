@@ -127,6 +127,7 @@ class HistoryFilesTest {
         reads("", "empty");
         reads("{:process 0, :type :invoke, :f :read, :value [1}", ":1:48:");
         reads("{:process 0, :type :ok, :f :read, :value 1}", "has invoked nothing");
+        reads("[{:process 0 :type :invoke :f :read}]\n[]", ":2:1: text follows the vector");
         reads("[{\"call\": 5, \"return\": 3, \"input\": {\"op\": 0}}]", "returns before");
     }
 
