@@ -27,6 +27,7 @@ import raft.harness.report.RunFiles;
 import raft.harness.report.RunSummary;
 import raft.harness.report.ShortPath;
 import raft.harness.sim.CampaignFolder;
+import raft.harness.sim.MessageLog;
 import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.travel.Story;
 import raft.shell.command.Candidates;
@@ -128,7 +129,8 @@ public final class WhyCommand implements Callable<Integer> {
         Path found = histories.find(name);
         RunFiles files = new RunFiles(Files.isDirectory(found) ? found : found.resolveSibling("-"));
         try (HistoryIndex history = histories.open(name)) {
-            // The recorded counterexample depends on the recorded model; broken rules do not.
+            // With --model, ignore the recorded counterexample, which is for the recorded model.
+            // Broken rules still count.
             Counterexample why = model == null ? Counterexample.of(files, history) : null;
             List<Failure> failures = Failure.of(files, history, why);
             if (failures.isEmpty() && model == null && hasOtherReasons(files)) {
@@ -160,14 +162,23 @@ public final class WhyCommand implements Callable<Integer> {
             Failure.Context context = failures.getFirst().context(files, history);
             if (save != null && why != null) {
                 keep(why, context, files, history, save);
+            } else if (save != null) {
+                histories
+                        .err()
+                        .println(
+                                "raft: --save wrote nothing, because no operations contradict each"
+                                        + " other");
             }
             if (histories.json()) {
                 printJson(failures, why, context);
             } else {
                 print(failures, why, context);
-                // A repeated run can find only the violations of its recorded model.
-                if (why == null || model == null || model.equals(history.header().model())) {
-                    printStory(files);
+                // The story replays the run with its recorded model, so skip it for another model's
+                // violation.
+                boolean isRecorded =
+                        why == null || model == null || model.equals(history.header().model());
+                if (!isRecorded || !printStory(files)) {
+                    printMessages(failures.getFirst().lastMessages(files, history));
                 }
                 printRepeat(files);
             }
@@ -343,17 +354,32 @@ public final class WhyCommand implements Callable<Integer> {
         TextLines.wrap("", sentence, histories.width()).forEach(histories.out()::println);
     }
 
-    /** Repeats a simulated run up to the violation, and tells how it came about. */
-    private void printStory(RunFiles files) throws IOException, InterruptedException {
+    private void printMessages(List<String> messages) {
+        if (!messages.isEmpty()) {
+            PrintWriter out = histories.out();
+            out.println();
+            out.println(
+                    "The last message of each type and link (all are in " + MessageLog.FILE + "):");
+            messages.forEach(
+                    line -> TextLines.wrap("  ", line, histories.width()).forEach(out::println));
+        }
+    }
+
+    /**
+     * Repeats a simulated run up to the violation, and tells how it came about.
+     *
+     * @return false if the run cannot be repeated
+     */
+    private boolean printStory(RunFiles files) throws IOException, InterruptedException {
         Path scenario = files.folder().resolve(ScenarioFile.NAME);
         if (!Files.exists(scenario)) {
-            return;
+            return false;
         }
         // Loading a run records it again, so use a temporary folder.
         Path folder = Files.createTempDirectory("raft-why");
         try (Session there = new Session(folder, line -> {})) {
             if (!run(there, "load", scenario.toString()) || !run(there, "goto", "violation")) {
-                return;
+                return false;
             }
             List<Story.Line> story =
                     there.cluster().travel(travel -> Story.ofViolation(travel, STORY_LINES));
@@ -363,6 +389,7 @@ public final class WhyCommand implements Callable<Integer> {
             histories.out().println();
             say("To look around there, start './raft' and type:");
             histories.out().println("  load " + ShortPath.argument(files.folder()));
+            return true;
         } finally {
             FileTools.deleteTree(folder);
         }

@@ -260,7 +260,8 @@ public record Gate(String name, boolean passed, String words) {
                         : record.finalReadsDone()
                                 + " of "
                                 + record.finalReadsWanted()
-                                + " keys were read after all faults were gone";
+                                + " keys were read after all faults were gone"
+                                + (record.stuckNanos > 0 ? "; the cluster seems to be stuck" : "");
         return new Gate("final-reads", done, words);
     }
 }

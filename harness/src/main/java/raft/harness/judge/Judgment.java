@@ -25,6 +25,9 @@ public record Judgment(Outcome outcome, String rule, String words, long millis) 
     /** A node logged a line that the user counts as a failure. */
     public static final String LOG_LINE = "log line";
 
+    /** The cluster must make progress. Names of other rules about progress begin with this word. */
+    public static final String LIVENESS = "liveness";
+
     public static final Judgment VALID = new Judgment(Outcome.VALID, "", "");
 
     public Judgment(Outcome outcome, String rule, String words) {

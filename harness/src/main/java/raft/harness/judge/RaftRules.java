@@ -118,7 +118,7 @@ public final class RaftRules {
         forgetful.add(node);
     }
 
-    /** Explains a rule about terms, votes or durability. Returns "" for other rules. */
+    /** Explains what a rule requires. Returns "" if the rule has no explanation. */
     public static String requirement(String rule) {
         return switch (rule.replaceFirst(" \\(.*", "")) {
             case "durability" ->
@@ -131,6 +131,11 @@ public final class RaftRules {
             case "one vote per term" ->
                     "A node may vote for only one candidate per term, even if it restarts."
                             + " Otherwise a term can have two leaders (Raft paper, section 5.2).";
+            case "acknowledged entries are kept" ->
+                    "A follower that accepts entries must store them all. If it has an entry of"
+                        + " another term at the same index, it must first remove that entry and all"
+                        + " later ones. It must not remove entries for any other reason (Raft"
+                        + " paper, Figure 2, AppendEntries).";
             case "up-to-date" ->
                     "A node may vote only for a candidate whose log is at least as up to date as"
                             + " its own: the higher last term wins, and with equal terms the longer"

@@ -118,6 +118,9 @@ public final class RunRecord {
     public int finalReadsWanted = -1;
     public int finalReadsDone;
 
+    /** How long the final reads were tried in vain; 0 if they succeeded or the run was stopped. */
+    public long stuckNanos;
+
     private final Map<String, EnumMap<Type, Long>> counts = new TreeMap<>();
 
     /** For each kind of operation, how many of the workload's operations the system decided. */
@@ -418,5 +421,17 @@ public final class RunRecord {
 
     public int finalReadsDone() {
         return finalReadsDone;
+    }
+
+    /** Returns a violation if the cluster did not serve all final reads in time. */
+    public Judgment liveness() {
+        return stuckNanos == 0
+                ? Judgment.VALID
+                : Judgment.violation(
+                        Judgment.LIVENESS,
+                        String.format(
+                                "liveness: in %d s without faults, the cluster served %d of %d"
+                                        + " final reads; it is stuck",
+                                stuckNanos / 1_000_000_000, finalReadsDone, finalReadsWanted));
     }
 }

@@ -118,6 +118,17 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
                 node.isEmpty() ? "" : Situation.of(nodes, faults, node, toNanos), surroundings);
     }
 
+    /**
+     * Returns the last messages before this failure, one line each; none if they were not recorded.
+     */
+    public List<String> lastMessages(RunFiles run, HistoryIndex history) {
+        List<String> nodes = history.header().nodes();
+        // The lab notices a broken rule while a message is sent, and rounds that time down.
+        long micros = toNanos / 1000 + 1000;
+        return NodeMessages.read(run.folder(), nodes, history, micros, problem -> {})
+                .last(nodes, node, micros);
+    }
+
     private List<String> activeFaults(RunFiles run, List<FaultSpan> faults, HistoryIndex history) {
         List<String> words = new ArrayList<>();
         Set<String> withoutLeader = withoutLeader(run);

@@ -1,5 +1,7 @@
 package raft.harness.report;
 
+import raft.checker.history.HistoryIndex;
+
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -10,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,6 +28,8 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
     static final String FILE = "messages.jsonl";
 
     private static final int COUNT_MAX = 30_000;
+    private static final int LAST_COUNT_MAX = 8;
+    private static final int VALUE_LENGTH_MAX = 60;
     private static final int CONTENT_LENGTH_MAX = 160;
 
     private static final NodeMessages NONE = new NodeMessages(List.of(), List.of(), false);
@@ -65,15 +70,14 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
      * Reads the messages of a run; none if the file does not exist.
      *
      * @param nodes the nodes in the order of the page
-     * @param firstRequestMicros when the first client sent a request, according to the history.
-     *     Times in the file count from the start of the cluster, so the first request is used to
-     *     align the two clocks.
+     * @param history the run's history. Times in the file count from the start of the cluster, so
+     *     the first request is used to align them with the times in the history.
      * @param failureMicros when the run failed; Long.MAX_VALUE if it did not
      */
     static NodeMessages read(
             Path runFolder,
             List<String> nodes,
-            long firstRequestMicros,
+            HistoryIndex history,
             long failureMicros,
             Consumer<String> problems) {
         Path file = runFolder.resolve(FILE);
@@ -91,7 +95,7 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
                 int to = nodes.indexOf(message.path("dest").asString(""));
                 long sent = micros(entry.path("sent"));
                 if (aheadMicros == Long.MIN_VALUE && from < 0 && to >= 0) {
-                    aheadMicros = sent - firstRequestMicros;
+                    aheadMicros = sent - firstRequestMicros(history);
                 }
                 if (from < 0 || to < 0 || aheadMicros == Long.MIN_VALUE) {
                     continue;
@@ -117,6 +121,46 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
                 types, messages.items(), messages.startsLate() || messages.endsEarly());
     }
 
+    /**
+     * Returns the last message of each type on each link before a failure, oldest first.
+     *
+     * @param nodes as in {@link #read}
+     * @param node only the messages from and to this node; "" for all
+     */
+    List<String> last(List<String> nodes, String node, long failureMicros) {
+        var last = new LinkedHashMap<List<Integer>, Sent>();
+        int only = nodes.indexOf(node);
+        for (Sent sent : messages) {
+            if (sent.micros <= failureMicros
+                    && (only < 0 || sent.from == only || sent.to == only)) {
+                last.putLast(List.of(sent.from, sent.to, sent.type), sent);
+            }
+        }
+        return last.values().stream()
+                .skip(Math.max(0, last.size() - LAST_COUNT_MAX))
+                .map(
+                        sent ->
+                                String.format(
+                                        Locale.ROOT,
+                                        "%.3f s %s → %s %s%s %s",
+                                        sent.micros / 1e6,
+                                        nodes.get(sent.from),
+                                        nodes.get(sent.to),
+                                        types.get(sent.type).name,
+                                        sent.tookMicros < 0 ? " (lost)" : "",
+                                        sent.content))
+                .toList();
+    }
+
+    private static long firstRequestMicros(HistoryIndex history) {
+        for (int i = 0; i < history.size(); i++) {
+            if (history.isOperation(i)) {
+                return history.timeNanos(i) / 1000;
+            }
+        }
+        return 0;
+    }
+
     /** Returns how long each copy of a message took; -1 if the message was lost. */
     private static long[] tookMicros(JsonNode arrivals, long sentMicros) {
         return arrivals.isEmpty()
@@ -133,12 +177,14 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
         for (Map.Entry<String, JsonNode> field : body.properties()) {
             if (!field.getKey().equals("type")) {
                 words.append(words.isEmpty() ? "" : ", ").append(field.getKey()).append(": ");
-                words.append(field.getValue());
+                words.append(shortened(field.getValue().toString(), VALUE_LENGTH_MAX));
             }
         }
-        return words.length() <= CONTENT_LENGTH_MAX
-                ? words.toString()
-                : words.substring(0, CONTENT_LENGTH_MAX) + "…";
+        return shortened(words.toString(), CONTENT_LENGTH_MAX);
+    }
+
+    private static String shortened(String text, int lengthMax) {
+        return text.length() <= lengthMax ? text : text.substring(0, lengthMax) + "…";
     }
 
     private static long micros(JsonNode millis) {

@@ -134,15 +134,6 @@ public final class ReportPage {
         return failures.isEmpty() ? Long.MAX_VALUE : failures.getFirst().toNanos() / 1000;
     }
 
-    private long firstRequestMicros() {
-        for (int i = 0; i < history.size(); i++) {
-            if (history.isOperation(i)) {
-                return history.timeNanos(i) / 1000;
-            }
-        }
-        return 0;
-    }
-
     private String render(long fromNanos, long toNanos, String home) throws IOException {
         long from = fromNanos;
         long to = toNanos;
@@ -168,7 +159,7 @@ public final class ReportPage {
                 NodeMessages.read(
                         run.folder(),
                         nodes.stream().map(NodeLane::id).toList(),
-                        firstRequestMicros(),
+                        history,
                         failureMicros(),
                         problems::add);
         String packed =

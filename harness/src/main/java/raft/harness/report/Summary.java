@@ -109,7 +109,8 @@ public final class Summary {
         long recoveryMillis = results.availability().recoveryMillis();
         if (recoveryMillis >= 0) {
             lines.add("  first success " + seconds(recoveryMillis) + " after the last heal");
-        } else if (results.faults().stream().noneMatch(fault -> fault.healed().equals("never"))) {
+        } else if (results.brokenRules().isEmpty() // A broken rule can end the run early.
+                && results.faults().stream().noneMatch(fault -> fault.healed().equals("never"))) {
             lines.add("  no success after the last heal");
         }
         if (results.verdict().equals(Outcome.INSUFFICIENT_EVIDENCE.label())) {

@@ -366,6 +366,9 @@ public final class Interpreter {
                 pauseUntilNanos = now() + 100_000_000L;
             }
         }
+        if (record.finalReadsDone < record.finalReadsWanted && now() >= deadlineNanos) {
+            record.stuckNanos = options.finalPhaseNanos;
+        }
     }
 
     /**

@@ -521,6 +521,8 @@ public final class TestRun {
             judgments.add(states.judgment());
         }
         if (parameters.cluster().equals(PROGRAMS)) {
+            // No fault damages a program's disk, so it has no excuse for being stuck.
+            judgments.add(record.liveness());
             return; // The lab started these processes itself, so it knows which of them crashed.
         }
         try {

@@ -29,12 +29,6 @@ public final class SimRun {
 
     private static final long FINAL_PHASE_NANOS = 30_000_000_000L;
 
-    /** Rules whose names begin with this word are about progress, not about safety. */
-    private static final String LIVENESS = "liveness";
-
-    private static final Judgment NOT_SERVED =
-            Judgment.violation(LIVENESS, "liveness: the final reads were not all served");
-
     /**
      * The result of a run.
      *
@@ -89,14 +83,12 @@ public final class SimRun {
                             line -> {},
                             () -> !cluster.brokenRules().isEmpty());
             RunRecord record = interpreter.run();
-            boolean servedFinally = record.finalReadsDone() == record.finalReadsWanted();
             boolean brokenAfterwards = false;
             if (cluster.brokenRules().isEmpty()) {
                 cluster.demandLiveness();
                 brokenAfterwards = !cluster.brokenRules().isEmpty();
             }
-            return judge(
-                    scenario, cluster, events, record.faults(), servedFinally, brokenAfterwards);
+            return judge(scenario, cluster, events, record, brokenAfterwards);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("a simulated run never waits", e);
@@ -107,11 +99,10 @@ public final class SimRun {
             Scenario scenario,
             SimulatedCluster cluster,
             List<HistoryEvent> events,
-            List<RunRecord.FaultRecord> faults,
-            boolean servedFinally,
+            RunRecord record,
             boolean brokenAfterwards) {
         Judgment broken = Judgment.merge(cluster.brokenRules());
-        boolean unsafe = broken.isViolation() && !broken.rule().startsWith(LIVENESS);
+        boolean unsafe = broken.isViolation() && !broken.rule().startsWith(Judgment.LIVENESS);
         return new Result(
                 unsafe
                         ? broken
@@ -119,14 +110,14 @@ public final class SimRun {
                                 List.of(
                                         Judgment.of(check(scenario, events)),
                                         broken,
-                                        servedFinally ? Judgment.VALID : NOT_SERVED)),
+                                        record.liveness())),
                 cluster.digest(),
                 cluster.eventCount(),
                 cluster.nowNanos(),
                 events.stream().filter(e -> e.type() == HistoryEvent.Type.INVOKE).count(),
                 events,
                 cluster.coverage(),
-                faults,
+                record.faults(),
                 brokenAfterwards && unsafe);
     }
 

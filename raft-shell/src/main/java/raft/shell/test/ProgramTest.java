@@ -6,6 +6,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.report.Results;
 import raft.harness.sim.Scenario;
 import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.SimOptions;
@@ -204,8 +205,18 @@ public final class ProgramTest {
                 : List.of("Repeat its faults, also after a change of the program: " + again);
     }
 
-    /** Returns the advice to search more seeds, or "" if 'sim run' cannot run this program. */
-    String searchMore(String workload) {
+    /** Returns advice on how to test more after a valid run, or "". It may have several lines. */
+    String searchMore(String workload, int nodes, Results results) {
+        if (isGiven() && !options.abilities().steps() && nodes > 1 && !results.faults().isEmpty()) {
+            return "One run proves little. Repeat it with other seeds, or add --time-limit 10m."
+                    + (results.leaders().isEmpty()
+                            ? "\n"
+                                  + "No leader was known, so faults hit random nodes. To aim them,"
+                                  + " let your\n"
+                                  + "program report its role in a 'step' message"
+                                  + " (docs/programs.md)."
+                            : "");
+        }
         return options.abilities().steps() && maelstrom.arguments.isEmpty()
                 ? "One run proves little. Search more: ./raft sim run"
                         + options.words()

@@ -209,8 +209,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             paramLabel = "DURATION",
             converter = DurationOption.class,
             description =
-                    "longest wait for an answer (default: 500ms; programs in real time: at"
-                            + " least 1s)")
+                    "longest wait for an answer (default: 500ms; at least 1s for a --bin program"
+                            + " without virtual time)")
     @Nullable Duration givenTimeout;
 
     private Duration operationTimeout = Duration.ofMillis(500);
@@ -999,9 +999,10 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                 }
                 out.println("To explain: ./raft why " + ShortPath.argument(Path.of(results.run())));
             }
-            String more = status == ExitStatus.VALID ? programs.searchMore(workload) : "";
+            String more =
+                    status == ExitStatus.VALID ? programs.searchMore(workload, nodes, results) : "";
             if (!more.isEmpty()) {
-                out.println(more);
+                more.lines().forEach(out::println);
             }
         }
         out.flush();

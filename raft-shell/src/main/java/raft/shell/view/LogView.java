@@ -41,7 +41,9 @@ public final class LogView {
             }
         }
         if (indices.isEmpty()) {
-            lines.add("all logs are empty");
+            if (problems.size() < logs.size()) {
+                lines.add(problems.isEmpty() ? "all logs are empty" : "the known logs are empty");
+            }
             lines.addAll(problems);
             return lines;
         }

@@ -170,6 +170,9 @@ public final class StatusView {
 
     private static String range(JsonNode json, long last) {
         long first = json.path("firstIndex").asLong(1);
+        if (json.path("lastIndex").isNull()) {
+            return "-";
+        }
         return last < first ? "empty" : first + "-" + last;
     }
 

@@ -143,15 +143,23 @@ final class NodeState {
         if (reports || !raft || said < term) {
             return;
         }
+        boolean isNewTerm = said > term;
         term(said, millis);
         switch (type) {
             case "request_vote" -> role("candidate", millis);
             case "append_entries" -> {
                 role("leader", millis);
+                if (body.has("prev_log_index")) {
+                    holds(body, millis);
+                }
                 commit(body.path("leader_commit").asLong(commit), millis);
             }
-            case "append_entries_res" -> role("follower", millis);
-            default -> {}
+            default -> {
+                // Leaders and candidates also reject requests, and keep their role.
+                if (isNewTerm || role.isEmpty() || body.path("success").asBoolean(false)) {
+                    role("follower", millis);
+                }
+            }
         }
     }
 
@@ -171,25 +179,36 @@ final class NodeState {
     void accepted(String sender, JsonNode request, long millis) {
         if (!reports) {
             leader = sender;
-            JsonNode entries = request.path("entries");
-            long from = request.path("prev_log_index").asLong(0) + 1;
-            // As in Raft, only a conflict replaces entries. So a late request changes nothing.
-            int same = 0;
-            while (same < entries.size()
-                    && termAt(from + same) == entries.get(same).path("term").asLong(0)) {
-                same++;
-            }
-            if (same < entries.size()) {
-                log(from + same, entries.valueStream().skip(same).toList(), millis);
-            }
+            long last = holds(request, millis);
             commit(
-                    Math.max(
-                            commit,
-                            Math.min(
-                                    request.path("leader_commit").asLong(commit),
-                                    from - 1 + entries.size())),
+                    Math.max(commit, Math.min(request.path("leader_commit").asLong(commit), last)),
                     millis);
         }
+    }
+
+    /**
+     * Records that this node has the entries of an append_entries request. As in Raft, only a
+     * conflict replaces entries, so a late request changes nothing.
+     *
+     * @return the index of the request's last entry
+     */
+    private long holds(JsonNode request, long millis) {
+        JsonNode entries = request.path("entries");
+        long from = request.path("prev_log_index").asLong(0) + 1;
+        long first = log.isEmpty() ? 0 : log.getFirst().index();
+        int same = 0;
+        while (same < entries.size()
+                && (from + same < first
+                        || termAt(from + same) == entries.path(same).path("term").asLong(0))) {
+            same++;
+        }
+        if (same < entries.size()) {
+            if (from + same > lastIndex() + 1) {
+                log.clear(); // The lab missed some entries, and this list must have no gaps.
+            }
+            log(from + same, entries.valueStream().skip(same).toList(), millis);
+        }
+        return from - 1 + entries.size();
     }
 
     /**
@@ -315,8 +334,12 @@ final class NodeState {
         return transitions.stream().filter(each -> each.number() > number).toList();
     }
 
+    private boolean hidesLog() {
+        return !reports && log.isEmpty();
+    }
+
     LogWindow window(long fromIndex, int count) {
-        if (role.isEmpty() && log.isEmpty()) {
+        if (hidesLog()) {
             return LogWindow.missing(node, "the program does not report its log");
         }
         return new LogWindow(
@@ -338,7 +361,7 @@ final class NodeState {
         json.put("votedFor", vote);
         json.put("leader", leader);
         json.put("commitIndex", commit);
-        json.put("lastIndex", lastIndex());
+        json.put("lastIndex", hidesLog() ? null : lastIndex());
         return new NodeStatus(
                 node, true, role, term, leader, commit, commit, lastIndex(), json.toString());
     }

@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The program under test.
@@ -80,8 +82,15 @@ public record Program(List<String> command) {
                         + " takes the path of your program");
     }
 
-    /** The name of the program without its folder. */
+    /**
+     * Returns the program's name and the files among its arguments, without their folders, for
+     * example "python3 raft.py".
+     */
     public String name() {
-        return String.valueOf(Path.of(command.getFirst()).getFileName());
+        return Stream.concat(
+                        Stream.of(Path.of(command.getFirst())),
+                        command.stream().skip(1).map(Path::of).filter(Files::isRegularFile))
+                .map(file -> String.valueOf(file.getFileName()))
+                .collect(Collectors.joining(" "));
     }
 }

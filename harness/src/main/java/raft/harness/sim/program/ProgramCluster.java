@@ -75,7 +75,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
 
     private final TreeMap<String, ProgramNode> nodesByName = new TreeMap<>();
     private final LinkFaults links = new LinkFaults();
-    private final RaftMessages raftMessages;
+    final RaftMessages raftMessages;
     final RaftRules rules =
             new RaftRules((rule, words) -> Judgment.violation(rule, words).at(utcMillis()));
     private final ProcessFaults processFaults = new ProcessFaults(this);

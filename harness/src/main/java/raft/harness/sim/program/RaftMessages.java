@@ -8,6 +8,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -36,13 +37,15 @@ final class RaftMessages {
                 }
             };
 
+    private final Map<String, Unanswered<Request>> unanswered = new HashMap<>();
     private final Map<ProgramNode, Acknowledged> acknowledged = new HashMap<>();
     private final Map<ProgramNode, Vote> votes = new HashMap<>();
     private final boolean keepsState;
     private long messageCount;
 
     /**
-     * @param number number of the message, counted over all nodes
+     * @param number when it was sent, as a count of all messages. If the program does not number
+     *     its messages: when it was received.
      */
     private record Request(long number, JsonNode body) {}
 
@@ -50,11 +53,18 @@ final class RaftMessages {
      * The last entry that a follower acknowledged.
      *
      * @param life the process that acknowledged it, as in {@link ProgramNode#life}
+     * @param term the leader's term
+     * @param entryTerm the entry's own term; 0 if the message does not say
      * @param number number of the message that acknowledged it
      * @param late an older request that the follower accepted later, or null
      */
     private record Acknowledged(
-            int life, long term, long index, long number, @Nullable JsonNode late) {}
+            int life,
+            long term,
+            long index,
+            long entryTerm,
+            long number,
+            @Nullable JsonNode late) {}
 
     /**
      * The newest vote of a node.
@@ -92,23 +102,52 @@ final class RaftMessages {
                 return voted(from, to, body.path("term").asLong(0));
             }
             case "append_entries_res" -> {
-                Request request = answered(to, from, body);
                 from.state.sent(body, millis);
-                if (request == null || !body.path("success").isBoolean()) {
-                    return Judgment.VALID;
-                }
-                if (!body.path("success").asBoolean()) {
-                    return rejected(from, to, request, body);
-                }
-                from.state.accepted(to.name, request.body, millis);
-                accepted(from, request, number);
-                return Judgment.VALID;
+                return answered(from, to, body, number, millis);
             }
             default -> {
                 return Judgment.VALID;
             }
         }
         from.state.sent(body, millis);
+        return Judgment.VALID;
+    }
+
+    /** Notes that a node's process gets a message now. */
+    void received(ProgramNode node, Message message) {
+        if (message.type().equals("append_entries")) {
+            unanswered(node, message.from()).received(new Request(++messageCount, message.body()));
+        }
+    }
+
+    private Unanswered<Request> unanswered(ProgramNode follower, String leader) {
+        return unanswered.computeIfAbsent(
+                leader + " " + follower + " " + follower.life, _ -> new Unanswered<>());
+    }
+
+    private Judgment answered(
+            ProgramNode follower, ProgramNode leader, JsonNode answer, long number, long millis) {
+        List<Request> answered = unanswered(follower, leader.name).answered(answer);
+        if (answer.hasNonNull("in_reply_to")) {
+            Request named = requests.get(key(leader, follower, answer.get("in_reply_to")));
+            answered = named == null ? List.of() : List.of(named);
+        }
+        for (Request request : answered) {
+            if (!answer.path("success").isBoolean()
+                    || !request.body.has("prev_log_index")
+                    || !request.body.has("entries")) {
+                continue;
+            }
+            if (answer.path("success").asBoolean()) {
+                follower.state.accepted(leader.name, request.body, millis);
+                accepted(follower, request, number);
+                continue;
+            }
+            Judgment judgment = rejected(follower, leader, request, answer);
+            if (judgment.isViolation()) {
+                return judgment;
+            }
+        }
         return Judgment.VALID;
     }
 
@@ -145,19 +184,9 @@ final class RaftMessages {
     }
 
     private void remember(ProgramNode from, ProgramNode to, JsonNode body, long number) {
-        if (body.has("msg_id") && body.has("prev_log_index") && body.has("entries")) {
+        if (body.has("msg_id")) {
             requests.put(key(from, to, body.get("msg_id")), new Request(number, body));
         }
-    }
-
-    /**
-     * Returns the request that a message answers, or null if the program does not number its
-     * messages.
-     */
-    private @Nullable Request answered(ProgramNode from, ProgramNode to, JsonNode body) {
-        return body.has("in_reply_to")
-                ? requests.get(key(from, to, body.get("in_reply_to")))
-                : null;
     }
 
     private static String key(ProgramNode from, ProgramNode to, JsonNode id) {
@@ -171,7 +200,7 @@ final class RaftMessages {
     private void forget(ProgramNode follower, long term) {
         Acknowledged known = acknowledged.get(follower);
         if (known == null || term > known.term) {
-            acknowledged.put(follower, new Acknowledged(follower.life, term, 0, 0, null));
+            acknowledged.put(follower, new Acknowledged(follower.life, term, 0, 0, 0, null));
         }
     }
 
@@ -190,10 +219,19 @@ final class RaftMessages {
                 acknowledged.put(
                         follower,
                         new Acknowledged(
-                                known.life, term, known.index, known.number, request.body));
+                                known.life,
+                                term,
+                                known.index,
+                                known.entryTerm,
+                                known.number,
+                                request.body));
             }
         } else if (!request.body.path("entries").isEmpty()) {
-            acknowledged.put(follower, new Acknowledged(follower.life, term, index, number, null));
+            JsonNode entries = request.body.path("entries");
+            long entryTerm = entries.path(entries.size() - 1).path("term").asLong(0);
+            acknowledged.put(
+                    follower,
+                    new Acknowledged(follower.life, term, index, entryTerm, number, null));
         }
     }
 
@@ -242,12 +280,25 @@ final class RaftMessages {
                 : broken(follower, known, "now says that it does not have index " + before);
     }
 
-    /** Checks a candidate's log: it must not end before an entry that the node has acknowledged. */
+    /** Checks a candidate's log: it must not be older than an entry that the node acknowledged. */
     private Judgment elected(ProgramNode candidate, JsonNode body) {
         Acknowledged known = known(candidate);
+        if (known == null) {
+            return Judgment.VALID;
+        }
         long last = body.path("last_log_index").asLong(Long.MAX_VALUE);
-        return known != null && last < known.index
-                ? broken(candidate, known, "now its log ends at index " + last)
+        long lastTerm = body.path("last_log_term").asLong(Long.MAX_VALUE);
+        if (last < known.index) {
+            return broken(candidate, known, "now its log ends at index " + last);
+        }
+        return lastTerm < known.entryTerm
+                ? broken(
+                        candidate,
+                        known,
+                        "now its last entry has term "
+                                + lastTerm
+                                + ", and the acknowledged one had term "
+                                + known.entryTerm)
                 : Judgment.VALID;
     }
 

@@ -310,6 +310,7 @@ public final class RealTimeCluster extends ProgramCluster {
     void give(ProgramNode node, Message message) {
         Life life = lives.get(node.number);
         if (life != null) {
+            raftMessages.received(node, message);
             life.unansweredCount++;
             if (!message.from().equals(node.name)) {
                 life.linesThisSecond++;

@@ -129,6 +129,7 @@ class StepCluster extends ProgramCluster implements Steppable {
             return;
         }
         Seat seat = seat(node);
+        raftMessages.received(node, message);
         long now = nowNanos / MILLI;
         StepRules.Before before = StepRules.before(node, seat.wakeMillis, writtenCount);
         take(node, seat.steps.step(message.at(clockMillis(node))));

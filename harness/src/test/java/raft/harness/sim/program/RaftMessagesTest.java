@@ -177,8 +177,82 @@ class RaftMessagesTest {
                 .endsWith("n2 voted for n1 in term 3, was killed, and then for n3");
     }
 
+    /** Delivers one entry of term 3 in a request without a number. */
+    private void deliver(int before) {
+        String body =
+                "{'type':'append_entries','term':3,'prev_log_index':%d,'entries':[{'term':3}]}"
+                        .formatted(before);
+        assertThat(say(leader, follower, body)).isEmpty();
+        var tree = (ObjectNode) Message.JSON.readTree(body.replace('\'', '"'));
+        messages.received(follower, Message.of(leader.name, follower.name, tree));
+    }
+
+    private String answer(boolean success) {
+        return say(
+                follower,
+                leader,
+                "{'type':'append_entries_res','term':3,'success':" + success + "}");
+    }
+
     @Test
-    void messagesWithoutIdsProveNothing() {
+    void answersWithoutIdsArePairedWithTheDeliveredRequests() {
+        deliver(5);
+        deliver(6);
+        assertThat(answer(true) + answer(true)).isEmpty();
+        deliver(7);
+
+        assertThat(answer(false)).endsWith("now says that it does not have index 7");
+    }
+
+    @Test
+    void answersWithoutIdsProveNothingIfTheirOrderMatters() {
+        deliver(9);
+        deliver(0);
+        assertThat(answer(true) + answer(false)).isEmpty();
+
+        assertThat(candidate(4, 1)).isEmpty();
+    }
+
+    @Test
+    void answersWithoutIdsProveNothingIfSomeAreMissingOrExtra() {
+        deliver(9); // The program ignores this request.
+        deliver(0);
+        assertThat(answer(true)).isEmpty();
+        assertThat(candidate(4, 1)).isEmpty();
+
+        follower.life++;
+        assertThat(answer(true)).isEmpty();
+        deliver(9);
+        assertThat(answer(true)).isEmpty();
+        assertThat(candidate(4, 1)).isEmpty();
+    }
+
+    @Test
+    void aFollowerThatKeptAConflictingEntryIsNamed() {
+        append(1, 3, 0, 7);
+        assertThat(answer(1, 3, true)).isEmpty();
+
+        assertThat(
+                        say(
+                                follower,
+                                leader,
+                                "{'type':'request_vote','term':4,'last_log_index':9,'last_log_term':2}"))
+                .endsWith("now its last entry has term 2, and the acknowledged one had term 3");
+    }
+
+    @Test
+    void aLeaderThatRejectsARequestStillLeadsUntilItsTermRises() {
+        append(1, 3, 0, 2);
+        say(leader, other, "{'type':'append_entries_res','term':3,'success':false}");
+        assertThat(leader.state.role()).isEqualTo("leader");
+        assertThat(leader.state.lastIndex()).isEqualTo(2);
+
+        say(leader, other, "{'type':'request_vote_res','term':4,'vote_granted':false}");
+        assertThat(leader.state.role()).isEqualTo("follower");
+    }
+
+    @Test
+    void anAnswerToARequestThatNeverArrivedProvesNothing() {
         String append =
                 "{'type':'append_entries','term':3,'prev_log_index':7,'entries':[],"
                         + "'leader_commit':0}";

@@ -1,0 +1,55 @@
+package raft.harness.sim.program;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Pairs the requests of one leader with the answers of one follower process, if the answers have no
+ * {@code in_reply_to}.
+ *
+ * <p>A program with several threads may answer in any order. So this class waits until it has seen
+ * as many answers as requests. If these answers agree in term and success, their order does not
+ * matter. Otherwise it pairs none of them.
+ *
+ * @param <R> a request
+ */
+final class Unanswered<R> {
+    private static final int REQUESTS_MAX = 10_000;
+
+    private final List<R> requests = new ArrayList<>();
+    private final List<JsonNode> answers = new ArrayList<>();
+
+    /** False if the program does not send one answer per request. */
+    private boolean pairs = true;
+
+    void received(R request) {
+        pairs &= requests.size() < REQUESTS_MAX;
+        if (pairs) {
+            requests.add(request);
+        }
+    }
+
+    /** Returns the requests that certainly got an answer like this one. */
+    List<R> answered(JsonNode answer) {
+        pairs &= answers.size() < requests.size();
+        if (!pairs) {
+            return List.of();
+        }
+        answers.add(answer);
+        if (answers.size() < requests.size()) {
+            return List.of();
+        }
+        boolean agree = answers.stream().allMatch(other -> agree(answer, other));
+        List<R> answered = agree ? List.copyOf(requests) : List.of();
+        requests.clear();
+        answers.clear();
+        return answered;
+    }
+
+    private static boolean agree(JsonNode one, JsonNode other) {
+        return one.path("term").equals(other.path("term"))
+                && one.path("success").equals(other.path("success"));
+    }
+}
