@@ -6,7 +6,8 @@
 # it as the leader. So the store is linearizable under partitions and pauses. But it forgets everything when it is killed,
 # and a run with --faults kill reports that as a violation.
 #
-# Replace `Store` by your own Raft and keep the rest. Save its state in the folder RAFT_DATA_DIR.
+# Replace `Store` by your own Raft, and report its real term, indexes and trace in `answer` and `Http`.
+# Save its state in the folder RAFT_DATA_DIR.
 # raft-node/PROTOCOL.md describes the protocol.
 import http.server
 import io

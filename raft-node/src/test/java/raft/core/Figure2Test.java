@@ -12,9 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The rules of Figure 2, in the order of the paper, on one node of three. Rules from the text of
- * the paper and the thesis are tested in {@link RaftStepTest} (§5, §8, thesis §6, §9.6, §10.2) and
- * {@link MembershipTest} (§7, thesis §3.10, §4, §6.4).
+ * The rules of Figure 2, in the order of the paper, on one node of three. Two rules from the text
+ * (§5.5, §8) follow at the end. Other rules from the paper and the thesis are tested in {@link
+ * RaftStepTest} (§5, §8, thesis §6, §9.6, §10.2) and {@link MembershipTest} (§7, thesis §3.10, §4,
+ * §6.4).
  */
 final class Figure2Test {
     private static final NodeId N1 = new NodeId("n1");

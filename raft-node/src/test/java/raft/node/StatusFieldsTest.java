@@ -22,14 +22,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks with real nodes that the status has all documented fields, for operators, the shell and
+ * Checks with real nodes that the status has the fields listed below, for operators, the shell and
  * the harness.
  */
 @Timeout(60)
 final class StatusFieldsTest {
     /**
-     * Paths of fields that every node reports. A dot leads into an object, "[]" into an array's
-     * first element.
+     * Paths of fields that every node reports. A dot leads into an object, "[]" into any element of
+     * an array.
      */
     private static final List<String> EVERYWHERE =
             List.of(

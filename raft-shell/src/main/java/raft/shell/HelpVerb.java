@@ -36,13 +36,13 @@ final class HelpVerb implements Callable<Integer> {
             DATA                                      step, back       move by one event
              get put cas delete  single values        goto violation   or any event or time
              append incr add     list, counter, set   pending          what can happen next
-             enqueue dequeue     queue                deliver drop dup delay    act on one
-             acquire release     lock                 branch, save     keep a moment, a run
+             enqueue dequeue     queue                deliver drop dup delay    an event
+             acquire release     lock                 branch, save     keep a moment or run
              workload NAME       background clients  SHELL
             EXPLAIN                                   tour [NAME]      guided tours
              why [WHAT]     a violation or a state    wait, speed      pass or scale time
              check          linearizable so far?      try, exit        allow an error; leave
-            'help VERB' shows options and examples, 'help faults' all names of faults.
+            'help VERB' shows options and examples; 'help faults' lists all faults.
             """;
 
     @Parameters(

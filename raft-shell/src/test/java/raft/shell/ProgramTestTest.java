@@ -40,6 +40,13 @@ final class ProgramTestTest {
             read line
             """;
 
+    private static final String NEVER_ANSWERS =
+            """
+            read line
+            echo '{"src":"n1","dest":"c0","body":{"type":"init_ok","in_reply_to":1,"lab":{"steps":true}}}'
+            while echo '{"src":"n1","dest":"lab","body":{"type":"step"}}'; read line; do :; done
+            """;
+
     /** Becomes leader of term 1 at its first wake-up, and saves nothing. */
     private static final String FORGETS =
             """
@@ -170,6 +177,75 @@ final class ProgramTestTest {
                         List.of()));
 
         assertThat(test("--bin", RAFT, "--replay", small.toString())).as(out + "\n" + err).isZero();
+    }
+
+    @Test
+    void aClusterThatStaysStuckIsAViolation() throws IOException {
+        Path program = Files.writeString(folder.resolve("silent.sh"), NEVER_ANSWERS);
+
+        assertThat(
+                        test(
+                                "--bin",
+                                "sh " + program,
+                                "--nodes",
+                                "1",
+                                "--faults",
+                                "none",
+                                "--time-limit",
+                                "1s"))
+                .as(out + "\n" + err)
+                .isEqualTo(1);
+        assertThat(out.toString())
+                .contains("VIOLATION: liveness: in 30 s without faults, the cluster served 0 of");
+    }
+
+    @Test
+    void whyShowsTheLastMessagesOfAProgramInRealTime() throws IOException {
+        Path program = folder.resolve("tells.py");
+        Files.writeString(
+                program,
+                Files.readString(Path.of(STORE))
+                        .replace(
+                                "    key = ",
+                                """
+                                    if request["type"] == "hello":
+                                        continue
+                                    if request["type"] != "init":
+                                        print(json.dumps({"src": message["dest"], "dest": "n1", "body": {"type": "hello", "x": 1}}))
+                                    key =\s\
+                                """));
+        assertThat(
+                        test(
+                                "--bin",
+                                "python3 " + program,
+                                "--nodes",
+                                "3",
+                                "--faults",
+                                "none",
+                                "--time-limit",
+                                "3s"))
+                .as(out + "\n" + err)
+                .isEqualTo(1);
+
+        assertThat(new Commands(folder).run("why").out()).contains(" → n1 hello x: 1");
+    }
+
+    @Test
+    void savedSessionIsReplayedWithItsProgram() throws IOException {
+        Path program = Files.writeString(folder.resolve("forgets.sh"), FORGETS);
+        Path saved = folder.resolve("saved.json");
+        try (Session session = new Session(folder, line -> {})) {
+            PrintWriter writer = new PrintWriter(out, true);
+            Verbs.engine(session, writer, writer)
+                    .line("up --nodes 1 --bin 'sh " + program + "'; save " + saved);
+        }
+        assertThat(out.toString()).contains("sim replay " + saved + " --bin 'sh ");
+
+        Commands.execute(out, err, "sim", "replay", saved.toString(), "--bin", "sh " + program);
+        assertThat(out.toString())
+                .as(err.toString())
+                .contains("as it was recorded")
+                .doesNotContain("NOT");
     }
 
     @Test

@@ -60,7 +60,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
             bug = JsonMapper.shared().readValue(Files.readAllBytes(path), PlantedBug.class);
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "the planted bug " + path + " cannot be read: no such file", e);
+                    "the planted bug " + path + " is not a readable file", e);
         } catch (MismatchedInputException e) {
             // For example, the file contains an array of bugs, or a number instead of a text.
             throw new IllegalArgumentException(
@@ -86,8 +86,8 @@ public record PlantedBug(String id, String title, String file, String find, Stri
             throw new IllegalArgumentException(
                     "the planted bug "
                             + path
-                            + " needs an id of letters and digits, and a file below the node's"
-                            + " sources, such as raft/core/Raft.java");
+                            + " needs an id of letters, digits, '_' and '-', and a file below the"
+                            + " node's sources, such as raft/core/Raft.java");
         }
         return bug;
     }

@@ -138,7 +138,7 @@ final class Service {
                         + longest.fault
                         + (longest.ofOperator ? ", operators wait " : ", clients wait ")
                         + seconds(here)
-                        + " until it works; with the correct node, it takes "
+                        + " for a success; with the correct node, they wait "
                         + seconds(right)
                         + " (median of "
                         + waits.size()

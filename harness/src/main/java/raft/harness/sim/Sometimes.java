@@ -18,7 +18,7 @@ public enum Sometimes {
     HEARTBEAT_REPLY_OF_EARLIER_TERM("a leader received a heartbeat's answer of an earlier term"),
     APPEND_OF_EARLIER_TERM("a node received entries of a leader of an earlier term"),
     APPEND_OVERTAKEN("entries arrived after later ones of the same leader"),
-    SUFFIX_TRUNCATED("a node truncated entries that another leader never had"),
+    SUFFIX_TRUNCATED("a follower removed entries that conflicted with its leader's log"),
     LONG_SUFFIX_TRUNCATED("a node truncated ten entries or more at once"),
     EARLIER_TERM_COMMITTED("an entry of an earlier term was committed by a later one (Figure 8)"),
     ENTRIES_IN_FLIGHT_AT_ONCE("several messages with entries were in flight to one follower"),
@@ -45,10 +45,11 @@ public enum Sometimes {
     CONFIGURATION_CUT_OFF("a node truncated a membership change"),
     READ_BY_LEASE("a read was served by a lease alone"),
     READ_BY_FOLLOWER("a follower served a read"),
-    LEASE_OUTLIVED_CONTACT("a lease held after half an election timeout without an answer"),
+    LEASE_OUTLIVED_CONTACT(
+            "a leader read by lease, half an election timeout after a majority last answered"),
     WRITE_REPEATED_IN_SESSION("a write was repeated in its session"),
     REQUEST_LATE("a request came when its client no longer waited for it"),
-    SNAPSHOT_OVERTAKEN("a node received a snapshot's entries while it saved that snapshot"),
+    SNAPSHOT_OVERTAKEN("a node's commit index reached a received snapshot before it was installed"),
     SNAPSHOT_TAKEN_AND_RECEIVED("a node took and received snapshots with the same index"),
     SEGMENT_REPLACED("a new log segment replaced an empty one"),
     READ_TAKEN_BEFORE_OLDER_NEWS(

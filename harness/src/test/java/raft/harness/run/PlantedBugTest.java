@@ -72,7 +72,7 @@ final class PlantedBugTest {
         Path file = folder.resolve("mine.json");
         assertThatThrownBy(() -> PlantedBug.named(file.toString()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("mine.json cannot be read");
+                .hasMessageContaining("mine.json is not a readable file");
         Files.writeString(file, "{\"id\": \"mine\"");
         assertThatThrownBy(() -> PlantedBug.named(file.toString()))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -60,7 +60,7 @@ final class ServiceTest {
         }
         assertThat(Objects.requireNonNull(service.worse()).words())
                 .isEqualTo(
-                        "under raft-transfer, operators wait forever until it works; with the"
-                                + " correct node, it takes 1.00 s (median of 20 faults)");
+                        "under raft-transfer, operators wait forever for a success; with the"
+                                + " correct node, they wait 1.00 s (median of 20 faults)");
     }
 }

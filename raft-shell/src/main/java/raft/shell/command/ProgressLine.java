@@ -3,7 +3,6 @@ package raft.shell.command;
 import raft.checker.Checker;
 
 import java.io.PrintWriter;
-import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /**
@@ -43,10 +42,9 @@ public final class ProgressLine implements Checker.Progress, AutoCloseable {
         nextNanos = terminal ? QUIET_NANOS : PLAIN_NANOS;
     }
 
-    @SuppressWarnings("SystemConsoleNull") // Some values of jdk.console make it null.
     public static ProgressLine onStandardError(PrintWriter err, String file) {
-        var console = System.console();
-        boolean terminal = Objects.nonNull(console) && console.isTerminal();
+        boolean terminal =
+                Boolean.getBoolean("raft.terminal.out") && Boolean.getBoolean("raft.terminal.err");
         return new ProgressLine(err, file, terminal, System::nanoTime);
     }
 

@@ -38,13 +38,13 @@ import java.util.stream.Collectors;
         header = "Read, write and administer a running cluster of the lab's nodes",
         description = {
             "Send one request to a running cluster. The client finds the leader and retries until"
-                    + " the outcome is certain or the time is up. A write takes effect at most"
-                    + " once."
+                + " the outcome is certain or the time is up. A write takes effect at most once. An"
+                + " administrative request is not repeated if it may have been executed."
         },
         footer = {
             "Requests:",
             "  get KEY, put KEY VALUE, cas KEY OLD NEW, delete KEY, append KEY ELEMENT,",
-            "  increment KEY DELTA, list [PREFIX], members, add-learner ID HOST:PORT,",
+            "  increment KEY DELTA, list [PREFIX], members, add-learner ID PEER_HOST:PORT,",
             "  promote ID, remove ID, transfer [ID]",
             "  snapshot, elect: sent to the first endpoint, not to the leader",
             "Examples:",

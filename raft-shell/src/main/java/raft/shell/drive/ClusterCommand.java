@@ -34,6 +34,7 @@ import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.test.ProgramOptions;
 import raft.shell.test.ProgramTest;
+import raft.shell.view.TextLines;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -202,7 +203,8 @@ public final class ClusterCommand {
                                                     + "ms")
                                     + (bug == null ? "" : " --bug " + bug)
                                     + (image == null ? "" : " --image " + image),
-                            bug);
+                            bug,
+                            programs.words());
             long startNanos = System.nanoTime();
             LiveCluster up =
                     switch (where) {
@@ -231,7 +233,7 @@ public final class ClusterCommand {
                 object.put("run", up.folder().toString());
                 json(object);
             } else {
-                say(
+                String started =
                         count
                                 + (programs.isGiven()
                                         ? " processes of "
@@ -244,7 +246,8 @@ public final class ClusterCommand {
                                                         " nodes in Docker after %.1f s",
                                                         (System.nanoTime() - startNanos) / 1e9))
                                 + "; "
-                                + leaderWords(leader));
+                                + leaderWords(leader);
+                say(TextLines.wrap("", started, width()));
             }
             return elected || programs.isGiven() ? 0 : 2;
         }
@@ -518,7 +521,7 @@ public final class ClusterCommand {
                                     "docker",
                                     host.nodes(),
                                     0,
-                                    new Session.Origin("attach " + host.run(), null),
+                                    new Session.Origin("attach " + host.run(), null, ""),
                                     0,
                                     false,
                                     (folder, header) ->

@@ -72,9 +72,8 @@ public final class WorkloadCommand extends Verb {
         if (name == null) {
             show(up.tally(), up.isWorkloadRunning() ? "runs" : "has stopped");
         } else if (name.equals(STOP)) {
-            up.stopWorkload();
-            // Let pending requests end. This is the --timeout of 'stop', not of the workload.
-            up.pass(timeout.plusMillis(100));
+            // Pending requests end within their timeout.
+            up.pass(up.stopWorkload().plusMillis(100));
             show(up.tally(), "has stopped");
         } else {
             start(up, name);

@@ -22,7 +22,7 @@ final class Background {
     private final String prefix;
     private final long firstProcess;
     private final long startNanos;
-    private final long timeoutNanos;
+    final long timeoutNanos;
     private final TreeSet<Long> free = new TreeSet<>();
     private long started;
     private long ok;

@@ -487,13 +487,18 @@ public final class LiveCluster implements AutoCloseable {
                 });
     }
 
-    /** Stops the workload. Its pending operations continue and are recorded. */
-    public void stopWorkload() throws InterruptedException {
-        ask(
+    /**
+     * Stops the workload. Its pending operations continue and are recorded.
+     *
+     * @return how long these operations may still take
+     */
+    public Duration stopWorkload() throws InterruptedException {
+        return ask(
                 ignored -> {
-                    ending = running;
+                    Background stopped = running;
+                    ending = stopped;
                     running = null;
-                    return true;
+                    return Duration.ofNanos(stopped == null ? 0 : stopped.timeoutNanos);
                 });
     }
 

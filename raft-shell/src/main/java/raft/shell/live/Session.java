@@ -34,8 +34,9 @@ public final class Session implements AutoCloseable {
      *
      * @param command starts the same cluster again
      * @param bug id of the planted bug that its nodes have
+     * @param program the option {@code --bin} with a space before it; "" for our own node
      */
-    public record Origin(String command, @Nullable String bug) {}
+    public record Origin(String command, @Nullable String bug, String program) {}
 
     /** A moment saved by 'branch': all decisions, and the number of the current event. */
     public record Kept(List<Decision> decisions, long event) {

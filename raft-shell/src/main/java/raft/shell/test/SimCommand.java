@@ -303,8 +303,12 @@ public final class SimCommand implements Runnable {
         }
 
         /** Repeats a session that was saved in the shell. */
-        private int journey(Journey journey, PrintWriter out) throws IOException {
-            NodeCode code = code(spec, chosen.bug != null ? chosen.bug : journey.plant());
+        private int journey(Journey journey, PrintWriter out)
+                throws IOException, InterruptedException {
+            NodeCode code =
+                    chosen.bug != null || chosen.programs.isGiven()
+                            ? chosen.code(spec)
+                            : code(spec, journey.plant());
             Journey.Result result = journey.replay(code, events ? moments(out) : moment -> {});
             if (check) {
                 Journey.Result again = journey.replay(code, moment -> {});

@@ -160,7 +160,13 @@ public final class BranchCommands {
             if (isJson()) {
                 json(Map.of("file", target.toString()));
             }
-            sayInText("saved as " + target + "; './raft sim replay " + target + "' repeats it");
+            sayInText(
+                    "saved as "
+                            + target
+                            + "; './raft sim replay "
+                            + target
+                            + (origin == null ? "" : origin.program())
+                            + "' repeats it");
             return 0;
         }
 

@@ -245,7 +245,8 @@ public final class LoadCommand extends Verb {
                                         + " --time-limit "
                                         + time.toMillis()
                                         + "ms",
-                                bug));
+                                bug,
+                                programs.words()));
         Judgment judgment = run.result().judgment();
         if (isJson()) {
             Map<String, Object> object = new LinkedHashMap<>();
@@ -335,7 +336,8 @@ public final class LoadCommand extends Verb {
                         code(bugId),
                         journey.options(),
                         journey.decisions(),
-                        new Session.Origin("load " + file, bugId));
+                        new Session.Origin(
+                                "load " + file + programs.words(), bugId, programs.words()));
         boolean same =
                 up.travel(
                         travel ->
