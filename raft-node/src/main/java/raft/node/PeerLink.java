@@ -26,7 +26,9 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -78,15 +80,17 @@ final class PeerLink implements Peers.Link {
     private boolean stopped;
     private @Nullable SocketChannel channel;
 
-    // Each is written by only one of the link's two threads.
-    private volatile long pingNanos;
+    // Used by both of the link's threads.
+    /** When each unanswered ping was sent, oldest first. */
+    private final Queue<Long> pingNanos = new ConcurrentLinkedQueue<>();
+
+    private volatile String lastTrouble = "";
     private volatile long rttNanos = -1;
 
     // Used only by the sending thread.
     private ByteBuffer out = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private long nextPingNanos;
     private long peerDataId;
-    private String lastTrouble = "";
 
     PeerLink(
             NodeId peer,
@@ -201,8 +205,8 @@ final class PeerLink implements Peers.Link {
                     serve(wire, in);
                 } finally {
                     long lastedMillis = (clock.nanoTime() - connectedNanos) / 1_000_000;
-                    // After a short connection, keep increasing the pause: the peer may close every
-                    // connection at once.
+                    // After a short connection, keep increasing the pause: the peer may be closing
+                    // each new connection immediately.
                     backoffMillis =
                             lastedMillis < SILENCE_MILLIS_MAX ? backoffMillis : BACKOFF_MILLIS_MIN;
                 }
@@ -270,6 +274,7 @@ final class PeerLink implements Peers.Link {
             throws IOException, InterruptedException {
         counters.peerConnects.incrementAndGet();
         lastTrouble = "";
+        pingNanos.clear();
         log.info("connected to " + peer + " at " + address);
         Thread listener = Threads.start("pongs-" + peer, () -> listenForPongs(connection, in));
         nextPingNanos = clock.nanoTime();
@@ -360,7 +365,7 @@ final class PeerLink implements Peers.Link {
         if (now - nextPingNanos >= 0) {
             if (out.remaining() >= Frame.HEADER_BYTES) {
                 PeerCodec.encodeEmpty(PeerCodec.PING, out);
-                pingNanos = now;
+                pingNanos.add(now);
             }
             nextPingNanos = now + TimeUnit.MILLISECONDS.toNanos(PING_MILLIS);
         }
@@ -394,7 +399,10 @@ final class PeerLink implements Peers.Link {
                 if (frame == null) {
                     fill(in, stream);
                 } else if (frame.type() == PeerCodec.PONG) {
-                    rttNanos = clock.nanoTime() - pingNanos;
+                    Long sentNanos = pingNanos.poll();
+                    if (sentNanos != null) {
+                        rttNanos = clock.nanoTime() - sentNanos;
+                    }
                 } else if (frame.type() != PeerCodec.RECEIVING) {
                     throw PeerCodec.decodeHandshake(frame) instanceof Goodbye goodbye
                             ? new PeerProtocolException("it refuses: " + goodbye.reason())

@@ -18,8 +18,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A member that returns with a new data directory may have lost its votes and entries. It is
- * refused until it has been removed and added again.
+ * A member that returns with a new data directory may have lost its votes and entries. Its votes
+ * and acknowledgements are rejected until it has been removed and added again.
  */
 final class PeerIdentitiesTest {
     private static final NodeId N1 = new NodeId("n1");
@@ -94,7 +94,10 @@ final class PeerIdentitiesTest {
         assertThat(identities.objection(N2, 3)).contains("a new data directory");
     }
 
-    /** A node that receives a snapshot does not see the configuration without the member. */
+    /**
+     * A node that catches up from a snapshot may miss the removal, and see only that the member was
+     * added again.
+     */
     @Test
     void aLaterAdditionIsEnoughToKnowOfTheRemoval() throws IOException {
         assertThat(identities.objection(N2, 1)).isNull();

@@ -81,6 +81,24 @@ final class PeerLinkTest {
     }
 
     @Test
+    void aRoundTripMayTakeLongerThanThePauseBetweenPings() throws Exception {
+        try (Peer peer = new Peer(listener.accept())) {
+            peer.next();
+            peer.send(PeerCodec.encode(PEER));
+            peer.next();
+            peer.next();
+            ByteBuffer pong = ByteBuffer.allocate(Frame.HEADER_BYTES);
+            PeerCodec.encodeEmpty(PeerCodec.PONG, pong);
+            peer.send(pong.flip());
+            while (link.rttMicros() < 0) {
+                Thread.sleep(1);
+            }
+
+            assertThat(link.rttMicros()).isGreaterThanOrEqualTo(PeerLink.PING_MILLIS * 1000L);
+        }
+    }
+
+    @Test
     void linkReconnectsToAPeerThatFallsSilent() throws Exception {
         try (Peer first = new Peer(listener.accept())) {
             first.next();

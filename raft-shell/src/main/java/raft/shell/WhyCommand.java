@@ -27,7 +27,6 @@ import raft.harness.report.RunFiles;
 import raft.harness.report.RunSummary;
 import raft.harness.report.ShortPath;
 import raft.harness.sim.CampaignFolder;
-import raft.harness.sim.MessageLog;
 import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.travel.Story;
 import raft.shell.command.Candidates;
@@ -358,8 +357,7 @@ public final class WhyCommand implements Callable<Integer> {
         if (!messages.isEmpty()) {
             PrintWriter out = histories.out();
             out.println();
-            out.println(
-                    "The last message of each type and link (all are in " + MessageLog.FILE + "):");
+            out.println("The last messages of each type (the report shows more):");
             messages.forEach(
                     line -> TextLines.wrap("  ", line, histories.width()).forEach(out::println));
         }

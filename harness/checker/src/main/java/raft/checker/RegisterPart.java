@@ -14,7 +14,7 @@ import java.util.Map;
  * The operations of one register, encoded as ints. A successful cas from a value to itself counts
  * as a read.
  *
- * @param part the part that the operations are from
+ * @param part the {@link Part} of the history, for example the operations on one key
  * @param kinds the kind of each operation, one of the constants below
  * @param first the value that each operation read, wrote or expected
  * @param second the new value of a cas that was not refused; otherwise -1

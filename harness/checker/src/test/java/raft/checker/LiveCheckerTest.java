@@ -131,7 +131,8 @@ class LiveCheckerTest {
     }
 
     /**
-     * A read of an overwritten value is found at once, even if the beam had to drop configurations.
+     * A read of an overwritten value is found at once, even if the search had too many candidate
+     * states and dropped some.
      */
     @Test
     void findsAStaleReadAmongManyCrashedOperations() {

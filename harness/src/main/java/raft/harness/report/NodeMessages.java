@@ -28,7 +28,7 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
     static final String FILE = "messages.jsonl";
 
     private static final int COUNT_MAX = 30_000;
-    private static final int LAST_COUNT_MAX = 8;
+    private static final int LAST_COUNT_MAX = 10;
     private static final int VALUE_LENGTH_MAX = 60;
     private static final int CONTENT_LENGTH_MAX = 160;
 
@@ -122,18 +122,22 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
     }
 
     /**
-     * Returns the last message of each type on each link before a failure, oldest first.
+     * Returns the last message of each type on each link before a failure, oldest first. An answer
+     * with "true" and one with "false" count as two types. Lost messages are left out.
      *
      * @param nodes as in {@link #read}
      * @param node only the messages from and to this node; "" for all
      */
     List<String> last(List<String> nodes, String node, long failureMicros) {
-        var last = new LinkedHashMap<List<Integer>, Sent>();
+        var last = new LinkedHashMap<List<Object>, Sent>();
         int only = nodes.indexOf(node);
         for (Sent sent : messages) {
             if (sent.micros <= failureMicros
+                    && sent.tookMicros >= 0
                     && (only < 0 || sent.from == only || sent.to == only)) {
-                last.putLast(List.of(sent.from, sent.to, sent.type), sent);
+                last.putLast(
+                        List.of(sent.from, sent.to, sent.type, sent.content.contains("true")),
+                        sent);
             }
         }
         return last.values().stream()
@@ -142,12 +146,11 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
                         sent ->
                                 String.format(
                                         Locale.ROOT,
-                                        "%.3f s %s → %s %s%s %s",
+                                        "%.3f s %s → %s %s %s",
                                         sent.micros / 1e6,
                                         nodes.get(sent.from),
                                         nodes.get(sent.to),
                                         types.get(sent.type).name,
-                                        sent.tookMicros < 0 ? " (lost)" : "",
                                         sent.content))
                 .toList();
     }

@@ -154,6 +154,7 @@ public final class Summary {
         return switch (status) {
             case "installed" -> "yes";
             case "indeterminate" -> "unproven";
+            case "never" -> "-"; // The run ended first.
             default -> status;
         };
     }

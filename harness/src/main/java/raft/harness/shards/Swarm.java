@@ -80,7 +80,7 @@ public final class Swarm implements AutoCloseable {
         final ServiceSpec service;
         String serviceId = "";
 
-        /** Containers that ended without results, in services that were removed. */
+        /** Number of earlier attempts that gave no results. */
         int lost;
 
         Job(Shard shard, String image, boolean withEngine, List<String> arguments) {

@@ -41,7 +41,10 @@ public final class NodeLogFiles implements SimulatedCluster.NodeLog {
     private final TransitionFile changes;
     private final MessageLog messages;
 
-    /** A full disk must not abort the run here. The writer of the history reports it. */
+    /**
+     * False after a failed write; later writes are skipped. The history's writer reports a full
+     * disk.
+     */
     private boolean writable = true;
 
     private record Envelope(String src, String dest, Body body) {}

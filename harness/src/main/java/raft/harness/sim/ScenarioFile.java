@@ -18,6 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,6 +109,8 @@ public final class ScenarioFile {
                     document.operationTimeoutNanos,
                     document.workload,
                     script == null ? null : script.stream().map(ScenarioFile::step).toList());
+        } catch (NoSuchFileException e) {
+            throw new IOException(file + " does not exist", e);
         } catch (JacksonException e) {
             throw new IOException(file + " is not a scenario: " + e.getOriginalMessage(), e);
         } catch (IllegalArgumentException | NullPointerException e) {

@@ -161,8 +161,8 @@ final class ZooKeeperSession implements BlockingClients.Session {
      *
      * <p>The checker treats a failed comparison as a read, so this read must be linearizable,
      * whatever the option {@code reads} says. If another client writes between the read and the
-     * write, its value may or may not be the expected one. So the operation ends as refused, not as
-     * a failed comparison.
+     * write, its value may or may not be the expected one. So the operation is reported as having
+     * no effect, which claims nothing about the value.
      */
     @Override
     public boolean cas(String key, @Nullable String expected, String next) throws Exception {

@@ -72,7 +72,7 @@ public final class HelpTopics {
         }
         lines.add("  'all' stands for all families, 'none' for no faults.");
         lines.add("  * only if you name it; its family does not include it");
-        lines.add("  + a recipe: a sequence of faults that found real bugs; only for --faults");
+        lines.add("  + a recipe: a sequence of faults that found real bugs; use it with --faults");
         return lines;
     }
 

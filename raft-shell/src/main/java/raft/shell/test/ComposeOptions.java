@@ -41,15 +41,17 @@ final class ComposeOptions {
     @Option(
             names = "--port",
             paramLabel = "N",
-            description = "with --compose: port for clients (default: the published one)")
+            description =
+                    "with --compose: container port for clients (default: the first under ports or"
+                            + " expose)")
     @Nullable Integer port;
 
     @Option(
             names = "--leader",
             paramLabel = "URL|COMMAND",
             description =
-                    "with --compose: a URL that answers 200, or a command that exits with 0, only"
-                            + " if the node at {address} (host and port) is the leader")
+                    "with --compose: asks whether the node at {address} (host:port) leads; status"
+                            + " 200 or exit status 0 means yes")
     @Nullable String leader;
 
     private @Nullable ComposedSystem system;

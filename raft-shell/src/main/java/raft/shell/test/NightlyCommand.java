@@ -161,8 +161,7 @@ public final class NightlyCommand implements Callable<Integer> {
             names = "--keep-nights",
             defaultValue = "30",
             paramLabel = "N",
-            description =
-                    "keep N nights complete, and delete the valid runs of older ones (default: 30)")
+            description = "delete the valid runs of all but the newest N nights (default: 30)")
     private int keepNights;
 
     @Mixin private ShardOptions shards = new ShardOptions();

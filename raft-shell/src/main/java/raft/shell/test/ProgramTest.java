@@ -215,7 +215,11 @@ public final class ProgramTest {
                                   + " let your\n"
                                   + "program report its role in a 'step' message"
                                   + " (docs/programs.md)."
-                            : "");
+                            : results.leaders().size() == 1
+                                    ? "\n"
+                                            + "The leader never changed. Try --faults"
+                                            + " partition-leader-alone,packets."
+                                    : "");
         }
         return options.abilities().steps() && maelstrom.arguments.isEmpty()
                 ? "One run proves little. Search more: ./raft sim run"

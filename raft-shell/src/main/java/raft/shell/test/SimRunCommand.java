@@ -72,8 +72,8 @@ final class SimRunCommand implements Callable<Integer> {
             names = "--count",
             paramLabel = "N",
             description =
-                    "number of seeds (default: 1000, or until five have failed; with --budget: no"
-                            + " limit)")
+                    "number of seeds (default: 1000, stopping after five failures; unlimited with"
+                            + " --budget)")
     @Nullable Integer givenCount;
 
     private int count;
