@@ -196,7 +196,9 @@ final class ProgramTestTest {
                 .as(out + "\n" + err)
                 .isEqualTo(1);
         assertThat(out.toString())
-                .contains("VIOLATION: liveness: in 30 s without faults, the cluster served 0 of");
+                .contains(
+                        "VIOLATION: liveness: The cluster is stuck. In 30 s without faults, it"
+                                + " served 0 of");
     }
 
     @Test

@@ -65,6 +65,14 @@ public interface Cluster extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Returns whether the cluster must accept a write after each fault, before the next one begins.
+     * Otherwise the next fault could free a stuck cluster, and hide its bug.
+     */
+    default boolean mustRecover() {
+        return false;
+    }
+
     /** Starts a client operation. Its result is one {@link Completion.Operation}. */
     void invoke(Invocation invocation);
 

@@ -97,8 +97,27 @@ public record FaultChoice(List<Request> requests) {
     }
 
     private static Request request(Family family, boolean insisted) {
+        List<Recipe> recipes =
+                Recipe.of(family).stream().filter(recipe -> !recipe.isForPrograms()).toList();
         return new Request(
-                family.label(), Set.copyOf(FaultKind.drawnOf(family)), Recipe.of(family), insisted);
+                family.label(), Set.copyOf(FaultKind.drawnOf(family)), recipes, insisted);
+    }
+
+    /**
+     * Adds the recipes for programs to the requested families. Each recipe becomes a request of its
+     * own, so that every plan contains it.
+     */
+    public FaultChoice forPrograms() {
+        List<String> labels = requests.stream().map(Request::label).toList();
+        List<Request> all = new ArrayList<>(requests);
+        for (Recipe recipe : Recipe.values()) {
+            if (recipe.isForPrograms()
+                    && labels.contains(recipe.family().label())
+                    && !labels.contains(recipe.label())) {
+                all.add(new Request(recipe.label(), Set.of(), List.of(recipe), false));
+            }
+        }
+        return new FaultChoice(all);
     }
 
     /**

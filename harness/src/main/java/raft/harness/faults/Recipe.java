@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A sequence of faults that has revealed published bugs. Random faults rarely form such a sequence.
+ * A sequence of faults that has revealed real bugs. Random faults rarely form such a sequence.
  *
  * <p>A recipe becomes a few planned faults with targets and triggers. So the plan shows every step,
  * a replay repeats them, and users can write their own sequences.
@@ -39,7 +39,20 @@ public enum Recipe {
     /** As {@link #PARTITION_STALE_LEADER}, but the nodes are frozen. */
     PAUSE_STALE_LEADER(Family.PAUSE, staleLeader(FaultKind.PAUSE_ONE, FaultKind.PAUSE_LEADER)),
     /** The leader is frozen until another one was elected, so its lease has expired. */
-    PAUSE_PAST_LEASE(Family.PAUSE, step(FaultKind.PAUSE_LEADER, "time", 0, "leader-elected", 50));
+    PAUSE_PAST_LEASE(Family.PAUSE, step(FaultKind.PAUSE_LEADER, "time", 0, "leader-elected", 50)),
+
+    /**
+     * The leader is cut off and collects entries that it cannot commit. As soon as its successor
+     * has committed a write, the two change places. So the longest log in the next election is an
+     * outdated one. This happens three times.
+     */
+    PARTITION_LEADER_CHASE(Family.PARTITION, chase()),
+
+    /** A minority of followers is cut off and holds elections, while messages arrive twice. */
+    PACKETS_DUPLICATE_VOTES(
+            Family.PACKETS,
+            step(FaultKind.PACKETS_DUPLICATE, "time", 0, "time", 100),
+            step(FaultKind.PARTITION_MINORITY, Target.NOT_LEADER, "time", 0, "time", 100));
 
     /**
      * One fault of a recipe. Start and end are percentages of the time that the recipe gets.
@@ -102,9 +115,29 @@ public enum Recipe {
         };
     }
 
+    private static Step[] chase() {
+        FaultKind cut = FaultKind.PARTITION_LEADER_ALONE;
+        return new Step[] {
+            step(cut, "time", 0, "fault 2 started", 3),
+            step(cut, "write-acknowledged", 3, "leader-elected", 6),
+            step(cut, "time", 36, "fault 4 started", 39),
+            step(cut, "write-acknowledged", 39, "leader-elected", 42),
+            step(cut, "time", 72, "fault 6 started", 75),
+            step(cut, "write-acknowledged", 75, "leader-elected", 78)
+        };
+    }
+
     /** Name on the command line, for example "pause-past-lease". */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /**
+     * Returns whether this recipe aims at the mistakes of a first Raft. Its family includes it only
+     * in tests of programs, see {@link FaultChoice#forPrograms}.
+     */
+    public boolean isForPrograms() {
+        return this == PARTITION_LEADER_CHASE || this == PACKETS_DUPLICATE_VOTES;
     }
 
     /** The family that includes this recipe. */

@@ -118,7 +118,9 @@ public final class RunRecord {
     public int finalReadsWanted = -1;
     public int finalReadsDone;
 
-    /** How long the final reads were tried in vain; 0 if they succeeded or the run was stopped. */
+    /**
+     * How long clients waited in vain while no fault was active; 0 if the cluster never got stuck.
+     */
     public long stuckNanos;
 
     private final Map<String, EnumMap<Type, Long>> counts = new TreeMap<>();
@@ -191,7 +193,7 @@ public final class RunRecord {
      * Returns whether the system decided the operation. A failed comparison counts: the system has
      * looked at the value.
      */
-    private static boolean isDecided(HistoryEvent event) {
+    public static boolean isDecided(HistoryEvent event) {
         return event.type() == Type.OK
                 || Outcomes.Ending.COMPARE_FAILED.error("").equals(event.error());
     }
@@ -423,15 +425,20 @@ public final class RunRecord {
         return finalReadsDone;
     }
 
-    /** Returns a violation if the cluster did not serve all final reads in time. */
+    /** Returns a violation if the cluster was stuck, between two faults or in the final phase. */
     public Judgment liveness() {
-        return stuckNanos == 0
-                ? Judgment.VALID
-                : Judgment.violation(
-                        Judgment.LIVENESS,
-                        String.format(
-                                "liveness: in %d s without faults, the cluster served %d of %d"
-                                        + " final reads; it is stuck",
-                                stuckNanos / 1_000_000_000, finalReadsDone, finalReadsWanted));
+        if (stuckNanos == 0) {
+            return Judgment.VALID;
+        }
+        String progress =
+                finalReadsWanted < 0
+                        ? "accepted no write"
+                        : "served " + finalReadsDone + " of " + finalReadsWanted + " final reads";
+        return Judgment.violation(
+                Judgment.LIVENESS,
+                "liveness: The cluster is stuck. In "
+                        + stuckNanos / 1_000_000_000
+                        + " s without faults, it "
+                        + progress);
     }
 }

@@ -10,9 +10,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,7 +30,7 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
     static final String FILE = "messages.jsonl";
 
     private static final int COUNT_MAX = 30_000;
-    private static final int LAST_COUNT_MAX = 10;
+    private static final int LAST_PER_TYPE = 2;
     private static final int VALUE_LENGTH_MAX = 60;
     private static final int CONTENT_LENGTH_MAX = 160;
 
@@ -122,26 +124,33 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
     }
 
     /**
-     * Returns the last message of each type on each link before a failure, oldest first. An answer
-     * with "true" and one with "false" count as two types. Lost messages are left out.
+     * Returns the last messages of each type before a failure, one per sender, oldest first. An
+     * answer with "true" and one with "false" count as two types. Lost messages are left out.
      *
      * @param nodes as in {@link #read}
      * @param node only the messages from and to this node; "" for all
      */
     List<String> last(List<String> nodes, String node, long failureMicros) {
-        var last = new LinkedHashMap<List<Object>, Sent>();
+        var last = new HashMap<List<Object>, ArrayDeque<Sent>>();
         int only = nodes.indexOf(node);
         for (Sent sent : messages) {
             if (sent.micros <= failureMicros
                     && sent.tookMicros >= 0
                     && (only < 0 || sent.from == only || sent.to == only)) {
-                last.putLast(
-                        List.of(sent.from, sent.to, sent.type, sent.content.contains("true")),
-                        sent);
+                var ofType =
+                        last.computeIfAbsent(
+                                List.of(sent.type, sent.content.contains("true")),
+                                _ -> new ArrayDeque<>());
+                ofType.removeIf(older -> older.from == sent.from);
+                ofType.addLast(sent);
+                if (ofType.size() > LAST_PER_TYPE) {
+                    ofType.removeFirst();
+                }
             }
         }
         return last.values().stream()
-                .skip(Math.max(0, last.size() - LAST_COUNT_MAX))
+                .flatMap(Collection::stream)
+                .sorted(Comparator.comparingLong(Sent::micros))
                 .map(
                         sent ->
                                 String.format(

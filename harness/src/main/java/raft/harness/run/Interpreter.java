@@ -68,6 +68,10 @@ public final class Interpreter {
     private static final long FAULT_PATIENCE_NANOS = 60_000_000_000L;
 
     private static final long FIRST_WRITE_PATIENCE_MILLIS = 15_000;
+
+    /** Fewer writes without a success do not show that a cluster is stuck. */
+    private static final long VAIN_WRITES_MIN = 20;
+
     private static final long POSTPONE_STEP_MILLIS = 20;
 
     /**
@@ -167,6 +171,12 @@ public final class Interpreter {
      */
     private long postponedMillis;
 
+    /** When the last fault was healed; -1 if the cluster has decided a write since then. */
+    private long recoveringSinceNanos = -1;
+
+    /** Number of writes that ended since {@link #recoveringSinceNanos}. */
+    private long vainWriteCount;
+
     /** The earliest end of each active fault, by id. */
     private final Map<Long, Long> endMillis = new HashMap<>();
 
@@ -227,7 +237,7 @@ public final class Interpreter {
         startNanos = cluster.nowNanos();
         runWorkload();
         record.workloadNanos = now();
-        if (!stopRequested.getAsBoolean()) {
+        if (!stopRequested.getAsBoolean() && record.stuckNanos == 0) {
             endFaults();
             readEverything();
             compareStates();
@@ -251,7 +261,7 @@ public final class Interpreter {
         while (!stopRequested.getAsBoolean()) {
             long wakeNanos = faults();
             long endNanos = options.runNanos + postponedMillis * 1_000_000;
-            if (now() >= endNanos) {
+            if (now() >= endNanos || record.stuckNanos > 0) {
                 return;
             }
             wakeNanos = Math.min(Math.min(wakeNanos, endNanos), look());
@@ -458,6 +468,10 @@ public final class Interpreter {
             state.acknowledged();
             record.acknowledged(event.timeNanos());
         }
+        if (!event.f().equals("read")) {
+            recoveringSinceNanos = RunRecord.isDecided(event) ? -1 : recoveringSinceNanos;
+            vainWriteCount++;
+        }
         workload.completed(event);
         return event;
     }
@@ -534,10 +548,28 @@ public final class Interpreter {
             return;
         }
         long lateMillis = nowMillis - next.startMillis();
-        if ((lateMillis < FIRST_WRITE_PATIENCE_MILLIS && awaitsFirstWrite(next))
+        boolean recovers = awaitsRecovery();
+        if (recovers && now() - recoveringSinceNanos >= options.finalPhaseNanos) {
+            if (vainWriteCount < VAIN_WRITES_MIN) {
+                return;
+            }
+            record.stuckNanos = options.finalPhaseNanos;
+        }
+        if (recovers
+                || (lateMillis < FIRST_WRITE_PATIENCE_MILLIS && awaitsFirstWrite(next))
                 || (lateMillis < FAULT_PATIENCE_NANOS / 1_000_000 && awaitsEarlierFault(next))) {
             postponedMillis = lateMillis + POSTPONE_STEP_MILLIS;
         }
+    }
+
+    /** Returns whether all faults are healed, but the cluster has accepted no write since. */
+    private boolean awaitsRecovery() {
+        return cluster.mustRecover()
+                && recoveringSinceNanos >= 0
+                && installing.isEmpty()
+                && inForce.isEmpty()
+                && healing.isEmpty()
+                && record.hadDataAt(now());
     }
 
     /**
@@ -662,6 +694,8 @@ public final class Interpreter {
             }
         } else {
             state.faultEnded(fault.id());
+            recoveringSinceNanos = now();
+            vainWriteCount = 0;
         }
     }
 

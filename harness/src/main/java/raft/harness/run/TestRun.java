@@ -87,6 +87,9 @@ public final class TestRun {
     /** Kind of a cluster that runs the user's own programs. */
     private static final String PROGRAMS = "bin";
 
+    /** A shorter run has no time for the elections that the recipes for programs need. */
+    private static final long RECIPES_MILLIS_MIN = 30_000;
+
     private static final Duration FINAL_PHASE = Duration.ofSeconds(30);
 
     private final Parameters parameters;
@@ -295,6 +298,11 @@ public final class TestRun {
         Map<FaultKind, String> impossible = cluster.impossible();
         choice.impossible(impossible).forEach(progress);
         choice = choice.within(impossible.keySet());
+        // The gates ask only for the faults that the user chose, not for these recipes.
+        boolean addsRecipes =
+                parameters.cluster().equals(PROGRAMS)
+                        && parameters.nodes() >= 3
+                        && parameters.timeMillis() >= RECIPES_MILLIS_MIN;
         if (cluster.nodes().size() + cluster.spares().size() == 1) {
             choice = choice.ofOneNode();
         }
@@ -302,7 +310,7 @@ public final class TestRun {
                 FaultPlan.generate(
                         parameters.seed(),
                         Stream.concat(cluster.nodes().stream(), cluster.spares().stream()).toList(),
-                        choice,
+                        addsRecipes ? choice.forPrograms() : choice,
                         parameters.timeMillis());
         folder.save("plan.json", PlanFile.document(plan, null));
     }

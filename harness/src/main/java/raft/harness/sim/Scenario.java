@@ -195,7 +195,10 @@ public record Scenario(
                 losesPowerOnly(seed) ? POWER_LOSSES : kinds(Keyed.key(seed, Purpose.PLAN, 0, 0, 3));
         List<Recipe> recipes =
                 Stream.of(Recipe.values())
-                        .filter(recipe -> kinds.containsAll(recipe.kinds()))
+                        .filter(
+                                recipe ->
+                                        !recipe.isForPrograms()
+                                                && kinds.containsAll(recipe.kinds()))
                         .toList();
         List<PlannedFault> faults = new ArrayList<>();
         long at = 1_500;

@@ -169,6 +169,15 @@ final class FaultPlanTest {
     }
 
     @Test
+    void programsGetTheirRecipesOnlyForWholeFamilies() {
+        assertThat(FaultChoice.parse("partition,packets-delay").forPrograms().requests())
+                .extracting(FaultChoice.Request::label)
+                .containsExactly("partition", "packets-delay", "partition-leader-chase");
+        assertThat(FaultChoice.parse("packets").kinds())
+                .doesNotContain(FaultKind.PARTITION_MINORITY);
+    }
+
+    @Test
     void onlyTheRequestedRecipeIsPicked() {
         FaultPlan plan =
                 FaultPlan.generate(4, NODES, FaultChoice.parse("pause-stale-leader"), 60_000);

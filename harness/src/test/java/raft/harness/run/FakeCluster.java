@@ -66,6 +66,7 @@ final class FakeCluster implements Cluster {
     /** Until this time, all nodes but the leader report that they are candidates. */
     long candidatesUntilNanos;
 
+    boolean mustRecover;
     boolean healedAll;
     boolean closed;
     long term = 1;
@@ -81,6 +82,11 @@ final class FakeCluster implements Cluster {
     @Override
     public String kind() {
         return "fake";
+    }
+
+    @Override
+    public boolean mustRecover() {
+        return mustRecover;
     }
 
     @Override

@@ -680,6 +680,38 @@ final class TestRunTest {
         assertThat(results.faults().getLast().askedMillis()).isBetween(5_000L, 5_200L);
     }
 
+    /** Runs two faults. After the first, the cluster refuses everything for the given time. */
+    private Results recoveringAfter(long nanos) throws Exception {
+        cluster.mustRecover = true;
+        cluster.refusal =
+                invocation ->
+                        !cluster.injected.isEmpty() && cluster.nowNanos() < 3_000_000_000L + nanos
+                                ? "no leader"
+                                : null;
+        return run(
+                new FaultPlan(
+                        List.of(
+                                withEvents(1, 2_000, "time", "time"),
+                                withEvents(2, 4_000, "time", "time"))),
+                (folder, progress) -> cluster);
+    }
+
+    @Test
+    void nextFaultWaitsUntilTheClusterHasRecovered() throws Exception {
+        assertThat(recoveringAfter(20_000_000_000L).faults().getLast().askedMillis())
+                .isBetween(23_000L, 24_000L);
+    }
+
+    @Test
+    void runEndsIfTheClusterDoesNotRecover() throws Exception {
+        Results results = recoveringAfter(40_000_000_000L);
+
+        assertThat(results.faults()).hasSize(1);
+        assertThat(results.gates())
+                .extracting(Results.GateResult::words)
+                .contains("the final reads never began");
+    }
+
     @Test
     void faultWhoseEndingEventNeverHappensEndsTenSecondsLater() throws Exception {
         Results results =

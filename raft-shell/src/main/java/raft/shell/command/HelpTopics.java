@@ -48,7 +48,7 @@ public final class HelpTopics {
                         "Settings, as in --workload counter:keys=1,hot=80:",
                         "  keys=N       number of keys in use at the same time",
                         "  per-key=N    requests per key before a new one replaces it",
-                        "  reads=N      percentage of reads",
+                        "  reads=N      percentage of reads (a third of the clients only read)",
                         "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",
                         "  sessions=off let nodes execute a repeated request twice (workload"

@@ -208,18 +208,15 @@ public final class ProgramTest {
     /** Returns advice on how to test more after a valid run, or "". It may have several lines. */
     String searchMore(String workload, int nodes, Results results) {
         if (isGiven() && !options.abilities().steps() && nodes > 1 && !results.faults().isEmpty()) {
-            return "One run proves little. Repeat it with other seeds, or add --time-limit 10m."
-                    + (results.leaders().isEmpty()
-                            ? "\n"
-                                  + "No leader was known, so faults hit random nodes. To aim them,"
-                                  + " let your\n"
-                                  + "program report its role in a 'step' message"
-                                  + " (docs/programs.md)."
-                            : results.leaders().size() == 1
-                                    ? "\n"
-                                            + "The leader never changed. Try --faults"
-                                            + " partition-leader-alone,packets."
-                                    : "");
+            return results.leaders().isEmpty()
+                    ? "No leader was known, so faults hit random nodes. To aim them, let your"
+                            + " program\n"
+                            + "report its role in a 'step' message (docs/programs.md)."
+                    : "One run proves little. Try other seeds, and these faults:\n"
+                            + "  --faults partition-leader-chase      many elections with outdated"
+                            + " candidates\n"
+                            + "  --faults partition,pause,packets     also late and duplicated"
+                            + " messages";
         }
         return options.abilities().steps() && maelstrom.arguments.isEmpty()
                 ? "One run proves little. Search more: ./raft sim run"

@@ -41,6 +41,8 @@ final class NodeState {
     /** Whether the program reports its own state. If so, its messages are not interpreted. */
     private boolean reports;
 
+    private boolean reportsLog;
+
     /** Whether {@link #log} is the program's whole log, not only what changed since it started. */
     private boolean knowsLog = true;
 
@@ -116,6 +118,7 @@ final class NodeState {
         }
         JsonNode change = step.path("log");
         if (change.isObject()) {
+            reportsLog = true;
             long from = change.path("from").asLong(1);
             knowsLog |= from <= 1;
             log(from, change.path("entries").values(), millis);
@@ -335,7 +338,7 @@ final class NodeState {
     }
 
     private boolean hidesLog() {
-        return !reports && log.isEmpty();
+        return !reportsLog && log.isEmpty();
     }
 
     LogWindow window(long fromIndex, int count) {

@@ -48,7 +48,11 @@ public record Program(List<String> command) {
         command.add(executable(option, words.getFirst()).toString());
         for (String argument : words.subList(1, words.size())) {
             Path file = Path.of(argument);
-            command.add(Files.isRegularFile(file) ? absolute(file).toString() : argument);
+            boolean isClassPath = command.getLast().matches("-cp|-classpath|--class-path");
+            command.add(
+                    Files.isRegularFile(file) || (isClassPath && Files.isDirectory(file))
+                            ? absolute(file).toString()
+                            : argument);
         }
         return new Program(command);
     }

@@ -86,8 +86,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     private Judgment broken = Judgment.VALID;
 
     /**
-     * The node that gets a client's writes after one was refused. The key is the node that the
-     * client is assigned to.
+     * The node that gets a client's writes after one was refused or got no answer. The key is the
+     * node that the client is assigned to.
      */
     private final Map<String, ProgramNode> writeTo = new HashMap<>();
 
@@ -119,7 +119,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         this.settings = settings;
         this.remarks = remarks;
         this.messages = new MessageLog(settings.folder());
-        this.raftMessages = new RaftMessages(settings.abilities().disk());
+        this.raftMessages = new RaftMessages(settings.nodes().size(), settings.abilities().disk());
         for (String name : settings.nodes()) {
             ProgramNode node = new ProgramNode(name, nodes.size(), rules);
             nodes.add(node);
@@ -353,7 +353,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         // ends here: a retry elsewhere would hide a node that refuses a write but still applies it.
         // Only the client's next write goes to the next node.
         if (answer.another()) {
-            ProgramNode next = nodes.get((request.node.number + 1) % nodes.size());
+            ProgramNode next = after(request.node);
             if (!request.invocation.f().equals("read")) {
                 writeTo.put(request.invocation.node(), next);
             } else if (request.askedCount < nodes.size()) {
@@ -362,6 +362,10 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
             }
         }
         end(request, answer.ending(), answer.value(), answer.detail(), reply.from());
+    }
+
+    private ProgramNode after(ProgramNode node) {
+        return nodes.get((node.number + 1) % nodes.size());
     }
 
     private void end(
@@ -503,6 +507,10 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
             case Event.Reply reply -> answered(reply);
             case Event.GiveUp(Request request) -> {
                 if (!request.ended) {
+                    // The node may be a leader that is cut off. Its successor needs writes too.
+                    if (!request.invocation.f().equals("read")) {
+                        writeTo.put(request.invocation.node(), after(request.node));
+                    }
                     end(request, Ending.TIMED_OUT, null, "", request.node.name);
                 }
             }

@@ -8,17 +8,27 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Follows elections and replication by reading the messages between nodes. This works only if the
  * program uses the names of Maelstrom's Raft guide: {@code request_vote}, {@code append_entries},
  * and their answers with {@code _res}.
  *
- * <p>It also checks two rules. A node votes for at most one candidate per term (§5.2). A follower
- * keeps the entries that it has acknowledged (§5.3), unless a leader of a newer term replaces them.
- * If the program keeps its state on disk, both rules also hold after a kill.
+ * <p>It also checks four rules. If the program keeps its state on disk, they also hold after a
+ * kill.
+ *
+ * <ul>
+ *   <li>A node votes for at most one candidate per term (§5.2).
+ *   <li>A leader has the votes of a majority (§5.2).
+ *   <li>A follower keeps the entries that it has acknowledged (§5.3), unless a leader of a newer
+ *       term replaces them.
+ *   <li>A node does not vote for a candidate whose log is older than these entries (§5.4.1).
+ * </ul>
  */
 final class RaftMessages {
     /**
@@ -40,6 +50,8 @@ final class RaftMessages {
     private final Map<String, Unanswered<Request>> unanswered = new HashMap<>();
     private final Map<ProgramNode, Acknowledged> acknowledged = new HashMap<>();
     private final Map<ProgramNode, Vote> votes = new HashMap<>();
+    private final Map<ProgramNode, Election> elections = new HashMap<>();
+    private final int nodeCount;
     private final boolean keepsState;
     private long messageCount;
 
@@ -74,9 +86,19 @@ final class RaftMessages {
     private record Vote(int life, long term, ProgramNode candidate) {}
 
     /**
+     * The newest election of a candidate.
+     *
+     * @param life the candidate's process, as in {@link ProgramNode#life}
+     * @param request its request_vote
+     * @param voters the other nodes that granted their vote
+     */
+    private record Election(int life, long term, JsonNode request, Set<ProgramNode> voters) {}
+
+    /**
      * @param keepsState whether the program keeps its state on disk
      */
-    RaftMessages(boolean keepsState) {
+    RaftMessages(int nodeCount, boolean keepsState) {
+        this.nodeCount = nodeCount;
         this.keepsState = keepsState;
     }
 
@@ -84,33 +106,35 @@ final class RaftMessages {
     Judgment sent(ProgramNode from, ProgramNode to, Message message, long millis) {
         JsonNode body = message.body();
         long number = ++messageCount;
+        long term = body.path("term").asLong(0);
+        from.state.sent(body, millis);
         switch (message.type()) {
             case "append_entries" -> {
                 remember(from, to, body, number);
-                forget(to, body.path("term").asLong(0));
+                forget(to, term);
+                return leads(from, term);
             }
             case "request_vote" -> {
-                from.state.sent(body, millis);
-                return elected(from, body);
+                Election before = elections.get(from);
+                if (before == null || before.term < term || before.life != from.life) {
+                    elections.put(from, new Election(from.life, term, body, new LinkedHashSet<>()));
+                }
+                return stands(from, body);
             }
             case "request_vote_res" -> {
-                from.state.sent(body, millis);
                 if (!body.path("vote_granted").asBoolean(false)) {
                     return Judgment.VALID;
                 }
                 from.state.votedFor(to.name, millis);
-                return voted(from, to, body.path("term").asLong(0));
+                return Judgment.merge(List.of(voted(from, to, term), granted(from, to, body)));
             }
             case "append_entries_res" -> {
-                from.state.sent(body, millis);
                 return answered(from, to, body, number, millis);
             }
             default -> {
                 return Judgment.VALID;
             }
         }
-        from.state.sent(body, millis);
-        return Judgment.VALID;
     }
 
     /** Notes that a node's process gets a message now. */
@@ -149,6 +173,69 @@ final class RaftMessages {
             }
         }
         return Judgment.VALID;
+    }
+
+    /** Counts a vote, and checks that the candidate's log is not older than the voter's. */
+    private Judgment granted(ProgramNode voter, ProgramNode candidate, JsonNode answer) {
+        Election election = elections.get(candidate);
+        if (election == null || voter == candidate) {
+            return Judgment.VALID;
+        }
+        boolean sameTerm = answer.path("term").asLong(-1) == election.term;
+        // A vote of another term does not count, unless the candidate can match it to its request.
+        if (sameTerm || !answer.has("term") || answer.has("in_reply_to")) {
+            election.voters.add(voter);
+        }
+        Acknowledged known = known(voter);
+        long index = election.request.path("last_log_index").asLong(Long.MAX_VALUE);
+        long lastTerm = election.request.path("last_log_term").asLong(Long.MAX_VALUE);
+        if (!sameTerm
+                || known == null
+                || known.term >= election.term
+                || lastTerm > known.entryTerm
+                || (lastTerm == known.entryTerm && index >= known.index)) {
+            return Judgment.VALID;
+        }
+        return violation(
+                "up-to-date (§5.4.1)",
+                String.format(
+                        "%s had acknowledged an entry of term %d at index %d, but in term %d it"
+                                + " voted for %s, whose log ends with term %d at index %d",
+                        voter,
+                        known.entryTerm,
+                        known.index,
+                        election.term,
+                        candidate,
+                        lastTerm,
+                        index));
+    }
+
+    /**
+     * Checks the votes of a node that acts as a leader. If the lab saw no vote at all, the program
+     * may use other field names.
+     */
+    private Judgment leads(ProgramNode leader, long term) {
+        Election election = elections.get(leader);
+        if (election == null
+                || election.term != term
+                || election.life != leader.life
+                || election.voters.isEmpty()
+                || election.voters.size() + 1 > nodeCount / 2) {
+            return Judgment.VALID;
+        }
+        return violation(
+                "election (§5.2)",
+                leader
+                        + " leads term "
+                        + term
+                        + " with the votes of only "
+                        + (election.voters.size() + 1)
+                        + " of "
+                        + nodeCount
+                        + " nodes: its own, and that of "
+                        + election.voters.stream()
+                                .map(voter -> voter.name)
+                                .collect(Collectors.joining(" and ")));
     }
 
     private Judgment voted(ProgramNode voter, ProgramNode candidate, long term) {
@@ -281,7 +368,7 @@ final class RaftMessages {
     }
 
     /** Checks a candidate's log: it must not be older than an entry that the node acknowledged. */
-    private Judgment elected(ProgramNode candidate, JsonNode body) {
+    private Judgment stands(ProgramNode candidate, JsonNode body) {
         Acknowledged known = known(candidate);
         if (known == null) {
             return Judgment.VALID;

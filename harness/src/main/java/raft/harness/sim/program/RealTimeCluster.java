@@ -130,6 +130,11 @@ public final class RealTimeCluster extends ProgramCluster {
         nodes.forEach(_ -> lives.add(null));
     }
 
+    @Override
+    public boolean mustRecover() {
+        return true;
+    }
+
     // ---- Time ----
 
     @Override

@@ -9,7 +9,7 @@ import raft.harness.judge.RaftRules;
 import tools.jackson.databind.node.ObjectNode;
 
 class RaftMessagesTest {
-    private final RaftMessages messages = new RaftMessages(false);
+    private final RaftMessages messages = new RaftMessages(5, false);
     private final ProgramNode leader = new ProgramNode("n1", 0, new RaftRules());
     private final ProgramNode follower = new ProgramNode("n2", 1, new RaftRules());
     private final ProgramNode other = new ProgramNode("n3", 2, new RaftRules());
@@ -168,7 +168,7 @@ class RaftMessagesTest {
         follower.life++;
         assertThat(say(follower, leader, vote)).isEmpty();
 
-        RaftMessages keeping = new RaftMessages(true);
+        RaftMessages keeping = new RaftMessages(5, true);
         Message granted =
                 Message.of("n2", "n1", (ObjectNode) Message.JSON.readTree(vote.replace('\'', '"')));
         assertThat(keeping.sent(follower, leader, granted, 0).words()).isEmpty();
@@ -225,6 +225,37 @@ class RaftMessagesTest {
         deliver(9);
         assertThat(answer(true)).isEmpty();
         assertThat(candidate(4, 1)).isEmpty();
+    }
+
+    @Test
+    void aLeaderNeedsDifferentVotersOfItsOwnTerm() {
+        String heartbeat = "{'type':'append_entries','term':3}";
+        String vote = "{'type':'request_vote_res','term':%d,'vote_granted':true}";
+        say(leader, follower, "{'type':'request_vote','term':3}");
+        say(follower, leader, vote.formatted(3));
+        say(follower, leader, vote.formatted(3));
+        say(other, leader, vote.formatted(2));
+        assertThat(say(leader, follower, heartbeat))
+                .endsWith(
+                        "n1 leads term 3 with the votes of only 2 of 5 nodes: its own, and that of"
+                                + " n2");
+
+        say(other, leader, vote.formatted(3));
+        assertThat(say(leader, follower, heartbeat)).isEmpty();
+    }
+
+    @Test
+    void aVoteForALongerButOlderLogIsNamed() {
+        append(1, 3, 0, 7);
+        assertThat(answer(1, 3, true)).isEmpty();
+        String request = "{'type':'request_vote','term':%d,'last_log_index':%d,'last_log_term':%d}";
+        String vote = "{'type':'request_vote_res','term':%d,'vote_granted':true}";
+        say(other, follower, request.formatted(4, 7, 3));
+        assertThat(say(follower, other, vote.formatted(4))).isEmpty();
+
+        say(other, follower, request.formatted(5, 9, 2));
+        assertThat(say(follower, other, vote.formatted(5)))
+                .endsWith("in term 5 it voted for n3, whose log ends with term 2 at index 9");
     }
 
     @Test

@@ -91,6 +91,17 @@ class RealTimeClusterTest {
     }
 
     @Test
+    void aClientSendsItsNextWriteToAnotherNodeAfterATimeout() throws Exception {
+        RealTimeCluster cluster = start("store", "n1", "n2");
+        cluster.freeze(cluster.named("n1"));
+        cluster.invoke(
+                new Invocation(process++, "n1", "write", Value.of("x"), Value.of(1), 1_000_000));
+        assertThat(((Completion.Operation) next(cluster)).type()).isEqualTo(Type.INFO);
+
+        assertThat(ask(cluster, "n1", "write", Value.of(2)).node()).isEqualTo("n2");
+    }
+
+    @Test
     void clientsReadWriteAndCompare() throws Exception {
         RealTimeCluster cluster = start("store", "n1");
 
