@@ -3,6 +3,7 @@ package raft.harness.sim.program;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
+import raft.harness.judge.Judgment;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -108,8 +109,10 @@ public final class RealTimeCluster extends ProgramCluster {
                     && cluster.nodes.stream().anyMatch(node -> !node.ready)) {
                 cluster.turn(cluster.nowNanos() + SECOND_NANOS);
             }
-            if (!cluster.brokenRules().isEmpty()) {
-                throw new IOException(cluster.brokenRules().getFirst().words());
+            // The first election can break a rule of Raft. That is a violation, not a failed start.
+            Judgment broken = Judgment.merge(cluster.brokenRules());
+            if (broken.rule().equals(RULE)) {
+                throw new IOException(broken.words());
             }
             ready = true;
             // The run begins now, so the times in its message log match those in its history.

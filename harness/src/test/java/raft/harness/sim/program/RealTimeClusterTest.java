@@ -102,6 +102,13 @@ class RealTimeClusterTest {
     }
 
     @Test
+    void aRuleThatBreaksDuringTheStartIsAViolation() throws Exception {
+        assertThat(start("leads_at_start", "n1", "n2").brokenRules())
+                .extracting("rule")
+                .containsExactly("one leader per term (§5.2)");
+    }
+
+    @Test
     void clientsReadWriteAndCompare() throws Exception {
         RealTimeCluster cluster = start("store", "n1");
 
