@@ -357,7 +357,7 @@ public final class WhyCommand implements Callable<Integer> {
         if (!messages.isEmpty()) {
             PrintWriter out = histories.out();
             out.println();
-            out.println("The last messages of each type (the report shows more):");
+            out.println("The last messages of each type:");
             messages.forEach(
                     line -> TextLines.wrap("  ", line, histories.width()).forEach(out::println));
         }

@@ -125,8 +125,18 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
         List<String> nodes = history.header().nodes();
         // The lab notices a broken rule while a message is sent, and rounds that time down.
         long micros = toNanos / 1000 + 1000;
-        return NodeMessages.read(run.folder(), nodes, history, micros, problem -> {})
-                .last(nodes, node, micros);
+        NodeMessages messages =
+                NodeMessages.read(run.folder(), nodes, history, micros, problem -> {});
+        List<String> lines = new ArrayList<>(messages.last(nodes, node, micros));
+        if (!lines.isEmpty()) {
+            lines.add(
+                    String.format(
+                            Locale.ROOT,
+                            "All messages are in %s. Add %d ms to these times to find them there.",
+                            NodeMessages.FILE,
+                            messages.aheadMicros() / 1000));
+        }
+        return lines;
     }
 
     private List<String> activeFaults(RunFiles run, List<FaultSpan> faults, HistoryIndex history) {

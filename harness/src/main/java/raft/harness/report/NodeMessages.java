@@ -25,8 +25,10 @@ import java.util.function.Consumer;
  *
  * @param types message types; {@link Sent#type} is an index into this list
  * @param areIncomplete whether messages far from the failure or the end were left out
+ * @param aheadMicros how far the times in the file are ahead of those in the history
  */
-record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areIncomplete) {
+record NodeMessages(
+        List<Type> types, Collection<Sent> messages, boolean areIncomplete, long aheadMicros) {
     static final String FILE = "messages.jsonl";
 
     private static final int COUNT_MAX = 30_000;
@@ -34,7 +36,7 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
     private static final int VALUE_LENGTH_MAX = 60;
     private static final int CONTENT_LENGTH_MAX = 160;
 
-    private static final NodeMessages NONE = new NodeMessages(List.of(), List.of(), false);
+    private static final NodeMessages NONE = new NodeMessages(List.of(), List.of(), false, 0);
 
     /** What a message is for. The page draws each purpose in its own way. */
     enum Purpose {
@@ -120,7 +122,10 @@ record NodeMessages(List<Type> types, Collection<Sent> messages, boolean areInco
             problems.accept(FILE + " ends with a line that cannot be read");
         }
         return new NodeMessages(
-                types, messages.items(), messages.startsLate() || messages.endsEarly());
+                types,
+                messages.items(),
+                messages.startsLate() || messages.endsEarly(),
+                aheadMicros);
     }
 
     /**

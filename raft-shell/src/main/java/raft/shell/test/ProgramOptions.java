@@ -80,8 +80,9 @@ public final class ProgramOptions {
         if (!contact(List.of("n1", "n2", "n3")).steps()) {
             throw new UsageException(
                     program().name()
-                            + " runs in real time, so a seed cannot repeat its runs; use './raft"
-                            + " test --bin', or see docs/programs.md for the protocol extension");
+                            + " runs in real time, so a seed cannot repeat its runs; test it with"
+                            + " './raft test --bin' and look at a run with './raft why' or in its"
+                            + " report.html, or add virtual time (docs/programs.md)");
         }
         return new ProgramRuns(program(), abilities);
     }

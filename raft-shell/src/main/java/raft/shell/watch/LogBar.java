@@ -61,7 +61,7 @@ record LogBar(long first, long last, int entries, int cells, int width) {
 
     /** Returns the indexes that the bars show. */
     String range() {
-        return last == 0 ? "is empty" : first + " to " + last;
+        return last == 0 ? "" : first + " to " + last;
     }
 
     String line(LogWindow log, Paint paint) {
