@@ -108,33 +108,29 @@ final class RaftMessages {
         long number = ++messageCount;
         long term = body.path("term").asLong(0);
         from.state.sent(body, millis);
-        switch (message.type()) {
+        return switch (message.type()) {
             case "append_entries" -> {
                 remember(from, to, body, number);
                 forget(to, term);
-                return leads(from, term);
+                yield leads(from, term);
             }
             case "request_vote" -> {
                 Election before = elections.get(from);
                 if (before == null || before.term < term || before.life != from.life) {
                     elections.put(from, new Election(from.life, term, body, new LinkedHashSet<>()));
                 }
-                return stands(from, body);
+                yield stands(from, body);
             }
             case "request_vote_res" -> {
                 if (!body.path("vote_granted").asBoolean(false)) {
-                    return Judgment.VALID;
+                    yield Judgment.VALID;
                 }
                 from.state.votedFor(to.name, millis);
-                return Judgment.merge(List.of(voted(from, to, term), granted(from, to, body)));
+                yield Judgment.merge(List.of(voted(from, to, term), granted(from, to, body)));
             }
-            case "append_entries_res" -> {
-                return answered(from, to, body, number, millis);
-            }
-            default -> {
-                return Judgment.VALID;
-            }
-        }
+            case "append_entries_res" -> answered(from, to, body, number, millis);
+            default -> Judgment.VALID;
+        };
     }
 
     /** Notes that a node's process gets a message now. */
