@@ -339,8 +339,7 @@ final class UniqueValues {
         for (int culprit : culprits) {
             if (culprit != NONE) {
                 // If a culprit crashed, report the violation at the last event: the operation that
-                // observed it may end at
-                // any time.
+                // observed it may end at any time.
                 int last = part.part().events().length - 1;
                 at = Math.max(at, Math.min(last, part.returns()[culprit]));
             }

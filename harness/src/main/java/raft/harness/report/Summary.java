@@ -109,7 +109,7 @@ public final class Summary {
         long recoveryMillis = results.availability().recoveryMillis();
         if (recoveryMillis >= 0) {
             lines.add("  first success " + seconds(recoveryMillis) + " after the last heal");
-        } else if (results.brokenRules().isEmpty() // A broken rule can end the run early.
+        } else if (results.reasons().isEmpty() // An error or a broken rule ends a run early.
                 && results.faults().stream().noneMatch(fault -> fault.healed().equals("never"))) {
             lines.add("  no success after the last heal");
         }

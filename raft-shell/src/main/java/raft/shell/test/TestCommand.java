@@ -1002,7 +1002,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             String more =
                     status == ExitStatus.VALID ? programs.searchMore(workload, nodes, results) : "";
             if (!more.isEmpty()) {
-                more.lines().forEach(out::println);
+                out.println(more);
             }
         }
         out.flush();

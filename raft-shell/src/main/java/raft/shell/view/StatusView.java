@@ -169,10 +169,10 @@ public final class StatusView {
     }
 
     private static String range(JsonNode json, long last) {
-        long first = json.path("firstIndex").asLong(1);
         if (json.path("lastIndex").isNull()) {
             return "-";
         }
+        long first = json.path("firstIndex").asLong(1);
         return last < first ? "empty" : first + "-" + last;
     }
 

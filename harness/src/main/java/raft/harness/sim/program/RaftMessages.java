@@ -47,7 +47,7 @@ final class RaftMessages {
                 }
             };
 
-    private final Map<String, Unanswered<Request>> unanswered = new HashMap<>();
+    private final Map<String, Unanswered> unanswered = new HashMap<>();
     private final Map<ProgramNode, Acknowledged> acknowledged = new HashMap<>();
     private final Map<ProgramNode, Vote> votes = new HashMap<>();
     private final Map<ProgramNode, Election> elections = new HashMap<>();
@@ -59,7 +59,7 @@ final class RaftMessages {
      * @param number when it was sent, as a count of all messages. If the program does not number
      *     its messages: when it was received.
      */
-    private record Request(long number, JsonNode body) {}
+    record Request(long number, JsonNode body) {}
 
     /**
      * The last entry that a follower acknowledged.
@@ -140,9 +140,9 @@ final class RaftMessages {
         }
     }
 
-    private Unanswered<Request> unanswered(ProgramNode follower, String leader) {
+    private Unanswered unanswered(ProgramNode follower, String leader) {
         return unanswered.computeIfAbsent(
-                leader + " " + follower + " " + follower.life, _ -> new Unanswered<>());
+                leader + " " + follower + " " + follower.life, _ -> new Unanswered());
     }
 
     private Judgment answered(

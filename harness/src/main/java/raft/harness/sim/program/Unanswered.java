@@ -1,5 +1,7 @@
 package raft.harness.sim.program;
 
+import raft.harness.sim.program.RaftMessages.Request;
+
 import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
@@ -12,19 +14,17 @@ import java.util.List;
  * <p>A program with several threads may answer in any order. So this class waits until it has seen
  * as many answers as requests. If these answers agree in term and success, their order does not
  * matter. Otherwise it pairs none of them.
- *
- * @param <R> a request
  */
-final class Unanswered<R> {
+final class Unanswered {
     private static final int REQUESTS_MAX = 10_000;
 
-    private final List<R> requests = new ArrayList<>();
+    private final List<Request> requests = new ArrayList<>();
     private final List<JsonNode> answers = new ArrayList<>();
 
     /** False if the program does not send one answer per request. */
     private boolean pairs = true;
 
-    void received(R request) {
+    void received(Request request) {
         pairs &= requests.size() < REQUESTS_MAX;
         if (pairs) {
             requests.add(request);
@@ -32,7 +32,7 @@ final class Unanswered<R> {
     }
 
     /** Returns the requests that certainly got an answer like this one. */
-    List<R> answered(JsonNode answer) {
+    List<Request> answered(JsonNode answer) {
         pairs &= answers.size() < requests.size();
         if (!pairs) {
             return List.of();
@@ -42,7 +42,7 @@ final class Unanswered<R> {
             return List.of();
         }
         boolean agree = answers.stream().allMatch(other -> agree(answer, other));
-        List<R> answered = agree ? List.copyOf(requests) : List.of();
+        List<Request> answered = agree ? List.copyOf(requests) : List.of();
         requests.clear();
         answers.clear();
         return answered;

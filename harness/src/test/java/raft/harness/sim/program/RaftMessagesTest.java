@@ -209,6 +209,9 @@ class RaftMessagesTest {
         deliver(9);
         deliver(0);
         assertThat(answer(true) + answer(false)).isEmpty();
+        deliver(9);
+        deliver(0);
+        assertThat(answer(false) + answer(true)).isEmpty();
 
         assertThat(candidate(4, 1)).isEmpty();
     }
