@@ -7,6 +7,7 @@ import raft.base.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
@@ -48,9 +49,13 @@ public record Configuration(List<Member> members) {
     }
 
     public Configuration {
-        members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
-        if (members.stream().map(Member::id).distinct().count() != members.size()) {
-            throw new IllegalArgumentException("duplicate members: " + members);
+        Member[] sorted = members.toArray(Member[]::new);
+        Arrays.sort(sorted, Comparator.comparing(Member::id));
+        members = List.of(sorted);
+        for (int i = 1; i < sorted.length; i++) {
+            if (sorted[i - 1].id.equals(sorted[i].id)) {
+                throw new IllegalArgumentException("duplicate members: " + members);
+            }
         }
         if (members.size() > MEMBER_COUNT_MAX) {
             throw new IllegalArgumentException("more than " + MEMBER_COUNT_MAX + " members");

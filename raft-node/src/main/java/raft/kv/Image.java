@@ -30,6 +30,7 @@ import java.util.function.Consumer;
  */
 public final class Image {
     private static final int FORMAT = 1;
+    private static final int FIRST_BUFFER_BYTES = 1 << 11;
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int SESSION_BYTES_MIN = 28;
     private static final int ANSWER_BYTES_MIN = 13;
@@ -124,7 +125,7 @@ public final class Image {
 
     /** Collects small fields in a buffer. Larger ones go straight to the sink. */
     private static final class Writer {
-        private final ByteBuffer out = ByteBuffer.allocate(BUFFER_BYTES);
+        private ByteBuffer out = ByteBuffer.allocate(FIRST_BUFFER_BYTES);
         private final Consumer<ByteBuffer> sink;
 
         Writer(Consumer<ByteBuffer> sink) {
@@ -207,6 +208,9 @@ public final class Image {
         }
 
         private ByteBuffer room(int sizeBytes) {
+            while (out.remaining() < sizeBytes && out.capacity() < BUFFER_BYTES) {
+                out = ByteBuffer.allocate(2 * out.capacity()).put(out.flip());
+            }
             if (out.remaining() < sizeBytes) {
                 flush();
             }

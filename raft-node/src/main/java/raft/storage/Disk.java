@@ -17,7 +17,7 @@ public interface Disk {
     /** Names of all files, in ascending order. */
     List<String> list() throws IOException;
 
-    /** Returns the whole content of a file; position 0, limit its size. */
+    /** Returns the whole content of a file. The caller must not write to the buffer. */
     ByteBuffer read(String name) throws IOException;
 
     /**

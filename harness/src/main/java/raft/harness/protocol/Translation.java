@@ -11,9 +11,6 @@ import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.cluster.StoredText;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -222,15 +219,9 @@ public final class Translation {
     }
 
     private static Value value(Bytes bytes) {
-        String text;
-        try {
-            text =
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(bytes.unsafeArray()))
-                            .toString();
-        } catch (CharacterCodingException e) {
-            // Our clients never write such bytes. Show them in hex, so that different values stay
+        String text = bytes.text();
+        if (text.indexOf('\uFFFD') >= 0 && !Bytes.ofText(text).equals(bytes)) {
+            // Our clients never write invalid UTF-8. Show it in hex, so that different values stay
             // different.
             return Value.of("0x" + HexFormat.of().formatHex(bytes.unsafeArray()));
         }

@@ -26,6 +26,7 @@ import raft.harness.workload.Workload;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -33,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -144,8 +144,8 @@ public final class Interpreter {
     private final Chronicle chronicle = new Chronicle();
     private long startNanos;
 
-    /** Processes without an outstanding operation. */
-    private final TreeSet<Long> freeProcesses = new TreeSet<>();
+    /** Processes without an outstanding operation, in ascending order. */
+    private final List<Long> freeProcesses = new ArrayList<>();
 
     private final Map<Long, HistoryEvent> outstanding = new HashMap<>();
 
@@ -265,7 +265,7 @@ public final class Interpreter {
                 return;
             }
             wakeNanos = Math.min(Math.min(wakeNanos, endNanos), look());
-            Workload.Next next = workload.next(now(), List.copyOf(freeProcesses));
+            Workload.Next next = workload.next(now(), Collections.unmodifiableList(freeProcesses));
             switch (next) {
                 case Workload.Next.Do(long process, Operation operation) -> {
                     invoke(process, operation);
@@ -348,7 +348,7 @@ public final class Interpreter {
                 && now() < deadlineNanos
                 && !stopRequested.getAsBoolean()) {
             while (!todo.isEmpty() && !freeProcesses.isEmpty() && now() >= pauseUntilNanos) {
-                long process = freeProcesses.first();
+                long process = freeProcesses.getFirst();
                 FinalOperation next = todo.removeFirst();
                 underWay.put(process, next);
                 invoke(process, next.operation, next.node == null ? node(process) : next.node);
@@ -439,7 +439,7 @@ public final class Interpreter {
     }
 
     private void invoke(long process, Operation operation, String node) {
-        freeProcesses.remove(process);
+        freeProcesses.remove(Long.valueOf(process));
         Invocation asked =
                 Invocation.of(
                         process, node, operation, options.operationTimeoutNanos, workload.retry());
@@ -459,10 +459,8 @@ public final class Interpreter {
         }
         // After "info", the operation may still take effect at any time. So this client continues
         // as a new process.
-        freeProcesses.add(
-                ended.type() == Type.INFO
-                        ? asked.process() + options.concurrency
-                        : asked.process());
+        long free = asked.process() + (ended.type() == Type.INFO ? options.concurrency : 0);
+        freeProcesses.add(-Collections.binarySearch(freeProcesses, free) - 1, free);
         record.completed(event, invocation);
         if (event.type() == Type.OK && !event.f().equals("read")) {
             state.acknowledged();

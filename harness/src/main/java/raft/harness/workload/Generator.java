@@ -2,6 +2,7 @@ package raft.harness.workload;
 
 import raft.checker.history.HistoryEvent;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 
@@ -26,14 +27,15 @@ public interface Generator {
      *     p continues as process p + concurrency
      */
     record Context(long nowNanos, List<Long> freeProcesses, int concurrency) {
-        public Context {
-            freeProcesses = List.copyOf(freeProcesses);
-        }
-
         /** Returns this context with only some of the processes. */
         Context where(LongPredicate process) {
-            return new Context(
-                    nowNanos, freeProcesses.stream().filter(process::test).toList(), concurrency);
+            List<Long> chosen = new ArrayList<>(freeProcesses.size());
+            for (Long free : freeProcesses) {
+                if (process.test(free)) {
+                    chosen.add(free);
+                }
+            }
+            return new Context(nowNanos, chosen, concurrency);
         }
 
         /**

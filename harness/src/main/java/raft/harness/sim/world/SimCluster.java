@@ -72,7 +72,6 @@ public final class SimCluster implements Steppable {
 
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<NodeId> nodeIds;
-    private final List<NodeId> initialVoters;
     private final Configuration founders;
     private final SimUpkeep upkeep = new SimUpkeep(this);
     private final LoneClient loneClient = new LoneClient(this);
@@ -105,10 +104,10 @@ public final class SimCluster implements Steppable {
         this.names = IntStream.rangeClosed(1, options.nodeCount()).mapToObj(i -> "n" + i).toList();
         // One more machine stays unused until a fault plan adds a node.
         int total = options.nodeCount() + options.upkeep().spareCount() + 1;
-        this.initialVoters = names.stream().map(NodeId::new).toList();
         this.founders =
                 new Configuration(
-                        initialVoters.stream()
+                        names.stream()
+                                .map(NodeId::new)
                                 .map(
                                         id ->
                                                 new Configuration.Member(
@@ -802,6 +801,12 @@ public final class SimCluster implements Steppable {
         var raft = life.raft;
         NodeId leader = raft.leader();
         String role = word(raft.role());
+        List<String> voters = new ArrayList<>();
+        for (Configuration.Member member : raft.committedConfiguration().members()) {
+            if (member.voter()) {
+                voters.add(member.id().name());
+            }
+        }
         return new NodeStatus(
                 node.id.name(),
                 true,
@@ -811,7 +816,7 @@ public final class SimCluster implements Steppable {
                 raft.commitIndex(),
                 raft.appliedIndex(),
                 raft.lastIndex(),
-                raft.committedConfiguration().voters().stream().map(NodeId::name).toList(),
+                voters,
                 null,
                 "{\"id\":\""
                         + node.id.name()
@@ -993,18 +998,19 @@ public final class SimCluster implements Steppable {
      */
     @SuppressWarnings("ReferenceEquality") // Cheap, and enough here.
     private List<SimNode> members() {
+        Configuration now = founders;
         for (SimNode node : nodes) {
             SimNode.Life life = node.life;
             if (life != null && life.raft.role() == RoleName.LEADER) {
-                Configuration now = life.raft.configuration();
-                if (now != membersOf) {
-                    membersOf = now;
-                    members = now.voters().stream().map(id -> nodeNamed(id.name())).toList();
-                }
-                return members;
+                now = life.raft.configuration();
+                break;
             }
         }
-        return initialVoters.stream().map(id -> nodeNamed(id.name())).toList();
+        if (now != membersOf) {
+            membersOf = now;
+            members = now.voters().stream().map(id -> nodeNamed(id.name())).toList();
+        }
+        return members;
     }
 
     /**

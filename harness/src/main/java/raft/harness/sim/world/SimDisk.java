@@ -70,11 +70,24 @@ final class SimDisk implements Disk {
     private long writeCount;
 
     private static final class Content {
+        /** Use {@link #writable} to change these bytes. */
         byte[] bytes = new byte[0];
+
+        /** Whether a reader or another disk uses the same array (copy on write). */
+        boolean shared;
+
         int usedBytes;
 
         /** Start positions of the writes whose data is still in the file, without position 0. */
         final ArrayList<Integer> starts = new ArrayList<>();
+
+        byte[] writable() {
+            if (shared) {
+                bytes = bytes.clone();
+                shared = false;
+            }
+            return bytes;
+        }
 
         /** Notes that data from this position on is lost, at least in part. */
         void endsAt(int position) {
@@ -89,9 +102,13 @@ final class SimDisk implements Disk {
     }
 
     /** An unsynced write, which a power loss may undo. */
-    private record Write(long number, Content file, int position, byte[] before, byte[] after) {
+    private record Write(long number, Content file, int position, byte[] before) {
+        int sizeBytes() {
+            return before.length;
+        }
+
         void restore() {
-            System.arraycopy(before, 0, file.bytes, position, before.length);
+            System.arraycopy(before, 0, file.writable(), position, before.length);
             file.endsAt(position);
         }
     }
@@ -183,7 +200,7 @@ final class SimDisk implements Disk {
         }
     }
 
-    /** Returns a copy, including the unsynced data. */
+    /** Returns a copy, including the unsynced data. It is valid only until this disk changes. */
     SimDisk copy() {
         SimDisk copy = new SimDisk();
         Map<Content, Content> copies =
@@ -191,8 +208,7 @@ final class SimDisk implements Disk {
         files.forEach((name, content) -> copy.files.put(name, copyOf(content, copies)));
         for (Write write : unsynced) {
             Content file = copyOf(write.file, copies);
-            copy.unsynced.add(
-                    new Write(write.number, file, write.position, write.before, write.after));
+            copy.unsynced.add(new Write(write.number, file, write.position, write.before));
         }
         for (Rename change : directoryChanges) {
             List<Named> names = new ArrayList<>();
@@ -213,7 +229,8 @@ final class SimDisk implements Disk {
                 content,
                 one -> {
                     Content copy = new Content();
-                    copy.bytes = one.bytes.clone();
+                    copy.bytes = one.bytes;
+                    copy.shared = true;
                     copy.usedBytes = one.usedBytes;
                     copy.starts.addAll(one.starts);
                     copy.syncAsked = one.syncAsked;
@@ -274,7 +291,7 @@ final class SimDisk implements Disk {
      */
     Loss losePower(long key) {
         int kept = unsynced.isEmpty() ? 0 : Keyed.below(key, unsynced.size() + 1);
-        for (int i = unsynced.size() - 1; i >= kept; i--) {
+        for (int i = unsynced.size() - 1; i > kept; i--) {
             unsynced.get(i).restore();
         }
         Loss loss =
@@ -299,7 +316,7 @@ final class SimDisk implements Disk {
     Loss losePowerKeeping(int keptPercent) {
         long bytes = 0;
         for (Write write : unsynced) {
-            bytes += write.after.length;
+            bytes += write.sizeBytes();
         }
         long kept = bytes * keptPercent / 100;
         int lostCount = 0;
@@ -307,17 +324,17 @@ final class SimDisk implements Disk {
         long before = bytes;
         for (int i = unsynced.size() - 1; i >= 0; i--) {
             Write write = unsynced.get(i);
-            before -= write.after.length;
-            if (before + write.after.length <= kept) {
+            before -= write.sizeBytes();
+            if (before + write.sizeBytes() <= kept) {
                 break;
             }
             int from = (int) Math.max(0, kept - before);
             System.arraycopy(
                     write.before,
                     from,
-                    write.file.bytes,
+                    write.file.writable(),
                     write.position + from,
-                    write.before.length - from);
+                    write.sizeBytes() - from);
             write.file.endsAt(write.position);
             lostCount++;
             torn |= from > 0;
@@ -355,7 +372,7 @@ final class SimDisk implements Disk {
         Content content = existing(name);
         int end = dataEnd(content);
         int from = Math.max(WalFormat.SEGMENT_HEADER_BYTES, end - bytes);
-        Arrays.fill(content.bytes, from, end, (byte) 0);
+        Arrays.fill(content.writable(), from, end, (byte) 0);
         content.endsAt(from);
         if (!content.starts.isEmpty()) {
             content.starts.removeLast(); // This write is damaged now.
@@ -382,12 +399,17 @@ final class SimDisk implements Disk {
     }
 
     /**
-     * Writes only some sectors of a write: half of the time a prefix, otherwise a random selection.
-     * Returns whether the write is torn, so that some sectors are written and others are not.
+     * Undoes the newest write, except for some of its sectors: half of the time a prefix, otherwise
+     * a random selection. Returns whether the write is torn, so that some sectors are written and
+     * others are not.
      */
     private static boolean tear(Write write, long key) {
+        byte[] after =
+                Arrays.copyOfRange(
+                        write.file.bytes, write.position, write.position + write.sizeBytes());
+        write.restore();
         int first = write.position / SECTOR_BYTES;
-        int last = (write.position + write.after.length - 1) / SECTOR_BYTES;
+        int last = (write.position + write.sizeBytes() - 1) / SECTOR_BYTES;
         boolean inOrder = (key & 1) == 0;
         int cutAt = first + Keyed.below(Keyed.part(key, 1), last - first + 2);
         int writtenCount = 0;
@@ -396,9 +418,9 @@ final class SimDisk implements Disk {
             if (written) {
                 writtenCount++;
                 int from = Math.max(write.position, sector * SECTOR_BYTES);
-                int to = Math.min(write.position + write.after.length, (sector + 1) * SECTOR_BYTES);
+                int to = Math.min(write.position + write.sizeBytes(), (sector + 1) * SECTOR_BYTES);
                 System.arraycopy(
-                        write.after, from - write.position, write.file.bytes, from, to - from);
+                        after, from - write.position, write.file.writable(), from, to - from);
             }
         }
         return writtenCount > 0 && writtenCount <= last - first;
@@ -426,7 +448,7 @@ final class SimDisk implements Disk {
     }
 
     private String flip(String name, int offset, long key) {
-        existing(name).bytes[offset] ^= (byte) (1 << Keyed.below(key, 8));
+        existing(name).writable()[offset] ^= (byte) (1 << Keyed.below(key, 8));
         return "has a flipped bit at byte " + offset + " of " + name;
     }
 
@@ -444,7 +466,9 @@ final class SimDisk implements Disk {
 
     @Override
     public ByteBuffer read(String name) {
-        return ByteBuffer.wrap(existing(name).bytes.clone());
+        Content content = existing(name);
+        content.shared = true;
+        return ByteBuffer.wrap(content.bytes);
     }
 
     @Override
@@ -522,27 +546,26 @@ final class SimDisk implements Disk {
             checkWritable(end > content.bytes.length);
             if (content.bytes.length < end) {
                 content.bytes = Arrays.copyOf(content.bytes, end);
+                content.shared = false;
             }
             byte[] before = Arrays.copyOfRange(content.bytes, position, end);
-            byte[] after = new byte[end - position];
-            bytes.get(after);
-            System.arraycopy(after, 0, content.bytes, position, after.length);
+            bytes.get(content.writable(), position, end - position);
             if (end < content.bytes.length || position > 0) {
-                int used = usedEnd(position, after);
+                int used = usedEnd(position, end);
                 if (used > 0 && position > 0) {
                     content.endsAt(position);
                     content.starts.add(position);
                 }
                 content.usedBytes = Math.max(content.usedBytes, used);
             }
-            unsynced.add(new Write(writeCount++, content, position, before, after));
+            unsynced.add(new Write(writeCount++, content, position, before));
         }
 
         /** Returns the end of the written data, or 0 if the write only preallocates space. */
-        private int usedEnd(int position, byte[] written) {
-            return written.length > 0 && written[written.length - 1] == 0 && written[0] == 0
+        private int usedEnd(int position, int end) {
+            return end > position && content.bytes[position] == 0 && content.bytes[end - 1] == 0
                     ? 0
-                    : position + written.length;
+                    : end;
         }
 
         @Override
