@@ -65,7 +65,7 @@
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <test.jvm>-XX:+UseSerialGC -Xmn256m -XX:ReservedCodeCacheSize=200m --enable-native-access=ALL-UNNAMED</test.jvm>
     <skipITs>false</skipITs>
-    <!-- With another folder, the static checks can compile while the tests run. -->
+    <!-- CI builds the static checks in a separate folder, so that they can run at the same time as the tests. -->
     <build.folder>target</build.folder>
     <!-- If true, the tests overwrite the golden transcripts with the current output. -->
     <raft.golden.rewrite>false</raft.golden.rewrite>
@@ -107,7 +107,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- Only the compiler needs its annotations. -->
+    <!-- JSpecify's annotations are needed only at compile time. -->
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -226,7 +226,7 @@
   </build>
 
   <profiles>
-    <!-- If Maven runs on an older Java, this plugin finds an installed JDK 25, which compiles and tests. -->
+    <!-- If Maven runs on an older Java, this plugin finds an installed JDK 25 for the compiler and the tests. -->
     <profile>
       <id>older-java</id>
       <activation><jdk>(,25)</jdk></activation>
@@ -307,7 +307,7 @@
                 <!-- Turned off: checks of taste (names, summaries, nested imports), and the warning about arrays in records. The
                      inner loops of the searches use such records and never compare them. -->
                 <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/(src/test|generated-sources)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:BadImport:OFF -Xep:EnumOrdinal:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ArrayRecordComponent:OFF</arg>
-                <!-- Error Prone needs these options. If Maven runs on an older Java, the compiler is a separate process. -->
+                <!-- Passes Error Prone's JVM options to the compiler, which is a separate process if Maven runs on an older Java. -->
                 <arg>-J-XX:VMOptionsFile=${maven.multiModuleProjectDirectory}/.mvn/jvm.config</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">

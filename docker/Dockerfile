@@ -2,7 +2,7 @@
 #
 #     mvn -Dquick package && docker build -f docker/Dockerfile -t raft-node .
 #
-# ./raft test does not use this file: it builds the same image itself, even without a registry.
+# ./raft test does not use this file: it builds a similar image itself, even without a registry.
 FROM eclipse-temurin:25-jdk AS jdk
 RUN jlink --add-modules java.base,java.management,jdk.httpserver --no-man-pages --no-header-files \
       --generate-cds-archive --output /opt/jre

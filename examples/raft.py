@@ -2,9 +2,9 @@
 """A small Raft that stores registers: ./raft test --bin examples/raft.py
 
 It speaks Maelstrom's protocol: one JSON message per line on stdin and stdout.
-If the lab offers its protocol extension, the node runs in virtual time and keeps its
-state on disk. Otherwise it uses the clock and forgets everything when it ends.
-docs/programs.md explains both.
+In the lab, the node runs in virtual time and keeps its state on disk. Under
+Maelstrom, it uses the real clock and forgets everything when it ends.
+docs/programs.md explains the protocol and the lab's extension of it.
 """
 import json, os, random, select, sys, time
 
@@ -12,7 +12,7 @@ HEARTBEAT, ELECTION = 50, 300  # milliseconds
 
 
 class Raft:
-    """Makes all decisions. Time and messages come in, messages go out; nothing else has an effect."""
+    """Makes all decisions. The caller passes in the time and the messages, and sends the messages in self.out."""
 
     def __init__(self, me, nodes, seed, disk):
         self.me, self.others = me, [node for node in nodes if node != me]
@@ -24,7 +24,7 @@ class Raft:
         self.deadline, self.out, self.disk = 0, [], None
         if disk:
             self.recover(os.path.join(disk, "raft.jsonl"))
-        self.changed = 1  # the first index that the lab does not know yet, or None
+        self.changed = 1  # the first log index that changed since the last report to the lab, or None
 
     # ---- What must survive: the term, the vote and the log ----
 
@@ -187,7 +187,7 @@ class Raft:
         return {"type": op["type"] + "_ok"}
 
     def step(self):
-        """Ends a step: tells the lab this node's state and when to wake it."""
+        """Ends the answer to one input line: tells the lab this node's state and when to wake the node."""
         report = {"type": "step", "wake": self.deadline, "role": self.role, "term": self.term,
                   "vote": self.vote, "leader": self.leader, "commit": self.commit}
         if self.changed:

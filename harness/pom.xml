@@ -45,7 +45,7 @@
       <artifactId>docker-java-transport-zerodep</artifactId>
       <version>${docker-java.version}</version>
     </dependency>
-    <!-- The client of ZooKeeper, which works with all servers from 3.5 on. The client of 3.9 needs Netty (3 MB) even without TLS. -->
+    <!-- ZooKeeper's client. We use 3.8, because 3.9 needs Netty (3 MB) even without TLS. The 3.8 client works with all servers from 3.5 on. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
@@ -73,7 +73,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <!-- In this order, the longest tests start first and all JVMs end at about the same time. -->
+        <!-- The longest tests come early in the alphabet. They start first, so all JVMs end at about the same time. -->
         <configuration><runOrder>alphabetical</runOrder></configuration>
       </plugin>
     </plugins>

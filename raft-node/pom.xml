@@ -11,7 +11,7 @@
   </parent>
   <artifactId>raft-node</artifactId>
 
-  <!-- The tests with real clusters mostly wait. -->
+  <!-- The tests with real clusters mostly wait, so many of them can run at the same time. -->
   <properties><test.threads>8</test.threads></properties>
 
   <build>

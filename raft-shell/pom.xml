@@ -22,7 +22,7 @@
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
     </dependency>
-    <!-- Planted bugs are compiled at run time, and the edited files use its annotations. -->
+    <!-- Planted bugs are compiled at run time, and the edited files use JSpecify's annotations. -->
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -46,8 +46,8 @@
       <artifactId>HdrHistogram</artifactId>
       <version>${hdrhistogram.version}</version>
     </dependency>
-    <!-- Only `dev bench node` needs gRPC: its load generator talks to etcd, in a separate process. These 15 MB are in lib-bench/, so
-         they slow down no other command. -->
+    <!-- Only `dev bench node` needs gRPC: its load generator talks to etcd, in a separate process. The gRPC libraries (15 MB) go to
+         lib-bench/, so they slow down no other command. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
@@ -96,8 +96,8 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
-      <!-- The launcher ./raft runs this module's jar in raft-shell/target. The jar names its libraries, in lib/ next to it. A class
-           path lib/* would have another order on another disk, and then Java ignores its cache of loaded classes. -->
+      <!-- The launcher ./raft runs this module's jar in raft-shell/target. The jar's manifest lists the libraries in lib/.
+           With the class path lib/*, their order would depend on the disk, and Java ignores its class cache if the order changes. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -139,7 +139,7 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- The tests start ./raft with the same caches as users do. -->
+      <!-- Builds Java's class caches before the integration tests, so that ./raft starts as it does for users. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -155,7 +155,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Clusters in containers have timeouts in real time. Tests that keep the processor or the disk busy run after them. -->
+      <!-- Container tests have real-time timeouts. So tests that keep the processor or the disk busy run afterwards. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -22,7 +22,7 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      # A violation does not fail this job: the job "merge" has the result of all shards.
+      # A violation does not fail this job: the job "merge" reports the result of all shards.
       - name: Run one shard
         continue-on-error: true
         run: ./raft nightly --budget=4h --cluster=docker,sim --score --seed ${{ github.run_number }}000000 --shard ${{ matrix.shard }}/3 --store shard
@@ -44,7 +44,8 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      # Tells which failures are known. The steps are separate, because actions/cache saves nothing after a failure.
+      # Earlier results show which failures are already known.
+      # Restoring and saving are separate steps, because actions/cache saves nothing after a failure.
       - name: Get the results of earlier runs
         uses: actions/cache/restore@v4
         with:
@@ -54,7 +55,7 @@ jobs:
       - uses: actions/download-artifact@v4
         with:
           path: shards
-      # The failures of a night appear as annotations, and its result as the job's summary.
+      # Failures appear as annotations. The overall result appears in the job's summary.
       - name: Merge all shards
         run: ./raft nightly --merge shards --store results
       - name: Save the results for later runs

@@ -24,7 +24,7 @@ jobs:
           cd target
           version=${GITHUB_REF_NAME#v}
           if ! [ -f "raftlab-$version-linux-x64.tar.gz" ]; then
-            echo "::error::there is no version $version; set it in the sources, or rename the tag"
+            echo "::error::the tag names version $version, but the sources have another version; change one of them"
             exit 1
           fi
           docker save "raftlab/lab:$version" | gzip >"raftlab-$version-image.tar.gz"

@@ -25,7 +25,7 @@ import (
 const tick = 30
 
 // globalRand is the library's private source of random election timeouts. The library seeds it from the
-// clock and has no option for another seed, so this directive gives the adapter access to the variable.
+// clock and has no option for another seed, so the directive below gives this program access to the variable.
 //
 //go:linkname globalRand go.etcd.io/etcd/raft.globalRand
 var globalRand *struct {
@@ -33,7 +33,7 @@ var globalRand *struct {
 	rand *rand.Rand
 }
 
-// Go's linker drops a type that is never stored in an interface, then fails because globalRand needs it.
+// _keep stores globalRand in an interface. Otherwise Go's linker drops the type of globalRand and then fails.
 var _keep any = globalRand
 
 // message is one line that a node receives.
@@ -95,7 +95,7 @@ type node struct {
 	values   map[string]string // the store: JSON text of keys and values
 	applied  map[string]bool   // requests that took effect; the network may deliver a request twice
 	waiting  map[string]bool   // requests that this node must answer
-	changed  uint64            // first log index that the lab does not know; 0 if it knows the whole log
+	changed  uint64            // first log index that changed since the last report to the lab; 0 if none did
 }
 
 func main() {
@@ -256,7 +256,7 @@ func (n *node) apply(command []byte) {
 	n.answer(r, answer)
 }
 
-// report ends the step: it names the next wake-up and shows the state of this node.
+// report ends the answer to an input line: it tells the lab the state of this node and the time of its next tick.
 func (n *node) report() {
 	status := n.raft.BasicStatus()
 	step := fields{"type": "step", "wake": n.nextTick, "role": roles[status.RaftState], "term": status.Term,

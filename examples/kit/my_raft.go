@@ -24,14 +24,14 @@ type Message struct {
 	Body Body   `json:"body"`
 }
 
-// Node makes all decisions. Time and messages come in, messages go out; nothing else has an effect.
+// Node makes all decisions. It gets the time from the lab: do not read a clock or start goroutines.
 type Node struct {
 	me     string
 	nodes  []any      // the names of all nodes
 	random *rand.Rand // the same seed gives the same run
 	disk   string     // a folder that survives the process (chapter 6)
 	out    []Message  // messages to send
-	wake   any        // when to call tick, in milliseconds, or nil
+	wake   any        // when to call tick, in milliseconds (for example now + 100), or nil
 	values map[string]any
 }
 
@@ -105,7 +105,7 @@ func main() {
 		values: map[string]any{},
 	}
 	n.start(int64(lab["time"].(float64)))
-	// From chapter 6 on, promise that your state survives: Body{"steps": true, "disk": true}
+	// From chapter 6 on, promise that your state survives a crash: set "lab" below to Body{"steps": true, "disk": true}
 	n.send(init.Src, Body{"type": "init_ok", "in_reply_to": init.Body["msg_id"], "lab": Body{"steps": true}})
 	n.finishStep(to)
 	for {

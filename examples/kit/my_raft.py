@@ -7,14 +7,14 @@ import json, random, sys
 
 
 class Node:
-    """Makes all decisions. Time and messages come in, messages go out; nothing else has an effect."""
+    """Makes all decisions. It gets the time from the lab: do not read a clock or start threads."""
 
     def __init__(self, me, nodes, seed, disk):
         self.me, self.others = me, [node for node in nodes if node != me]
         self.random = random.Random(seed)  # the same seed gives the same run
         self.disk = disk  # a folder that survives the process (chapter 6)
         self.out = []  # messages to send
-        self.wake = None  # when to call tick, in milliseconds
+        self.wake = None  # when to call tick, in milliseconds (for example now + 100)
         self.values = {}
 
     def start(self, now):
@@ -62,7 +62,7 @@ def main():
     body, lab = init["body"], init["body"]["lab"]
     node = Node(body["node_id"], body["node_ids"], lab["seed"], lab["disk"])
     node.start(lab["time"])
-    # From chapter 6 on, promise that your state survives: {"steps": True, "disk": True}
+    # From chapter 6 on, promise that your state survives a crash: below, pass lab={"steps": True, "disk": True}
     node.send(init["src"], type="init_ok", in_reply_to=body["msg_id"], lab={"steps": True})
     finish_step(node)
     for line in sys.stdin:

@@ -24,7 +24,7 @@
       <artifactId>raft-checker</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Not passed on, because all parts of JUnit must have the version that the user's project chose. -->
+    <!-- The user's project provides JUnit, so that all parts of JUnit have the same version. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>

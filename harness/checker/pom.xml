@@ -17,7 +17,7 @@
   <properties>
     <!-- Projects that use only the checker may still run on Java 21. -->
     <maven.compiler.release>21</maven.compiler.release>
-    <!-- These tests check millions of histories. With the optimising compiler they need a quarter less time, and
+    <!-- These tests check millions of histories. With the optimising JIT compiler they need a quarter less time, and
          another tenth less if it inlines only small methods. -->
     <test.compiler>-XX:FreqInlineSize=60</test.compiler>
     <test.threads>2</test.threads>

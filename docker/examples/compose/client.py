@@ -26,7 +26,7 @@ def run(body):
         status, _ = request("PUT", body["key"], body["to"], {"If-Match": json.dumps(body["from"])})
         answer = {}
     if status is None:
-        return {"type": "error", "code": 11}  # It certainly did not happen.
+        return {"type": "error", "code": 11}  # The operation certainly did not happen.
     if status == 412:
         return {"type": "error", "code": 22}  # The register has another value.
     return {"type": kind + "_ok", **answer}
@@ -42,6 +42,6 @@ for line in sys.stdin:
         try:
             answer = run(body)
         except (OSError, http.client.HTTPException) as e:
-            answer = {"type": "error", "code": 13, "text": repr(e)}  # It may have happened.
+            answer = {"type": "error", "code": 13, "text": repr(e)}  # The operation may have happened.
     answer["in_reply_to"] = body["msg_id"]
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": answer}), flush=True)

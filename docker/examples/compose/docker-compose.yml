@@ -1,4 +1,5 @@
-# An HTTP server with one register per path. It keeps each value in a file, or only in memory with KEEP=memory.
+# An HTTP server with one register per path. It keeps each value in a file.
+# With `./raft test --env KEEP=memory`, it keeps the values only in memory.
 services:
   store:
     image: ${IMAGE:-debian:bookworm-slim}

@@ -45,7 +45,7 @@ def number(frame, size):
 def sized(frame, length_size, size_max):
     size = number(frame, length_size)
     if size > size_max:
-        raise Refusal(TOO_LARGE, f"{size} bytes are more than {size_max}.")
+        raise Refusal(TOO_LARGE, f"The length {size} exceeds the limit of {size_max} bytes.")
     return take(frame, size)
 
 
@@ -53,7 +53,7 @@ def text(length, value):
     return struct.pack(length, len(value)) + value
 
 
-# The system under test. An operation that returns took effect exactly once.
+# The system under test. If `apply` returns, the operation took effect exactly once.
 class Store:
     def __init__(self, node_id, members):
         self.id, self.leader, self.data, self.index, self.lock = node_id, members[0], {}, 0, threading.Lock()
@@ -96,7 +96,7 @@ class Client(socketserver.StreamRequestHandler):
         self.send(b"RAFT" + struct.pack(">HB", 1, 0) + text(">B", STORE.id.encode()) + text(">B", CLUSTER.encode()))
         request_id = None
         while request_id != 0:
-            request_id = 0  # If the id cannot be read, the next frame cannot be found: close.
+            request_id = 0  # Stays 0 if the request has no usable id. That closes the connection.
             try:
                 frame = io.BytesIO(sized(self.rfile, 4, FRAME_MAX))
                 request_id = number(frame, 8)

@@ -1,5 +1,5 @@
-# A store that is only a library, as a system under test. The build context holds lib/ and classes/, which ./prepare fills before
-# the build: containers may not reach Maven Central.
+# This image runs a Java library as a system under test. ./prepare fills lib/ and classes/ before the build,
+# because containers might be unable to reach Maven Central.
 ARG JAVA
 FROM ${JAVA}
 COPY lib /opt/library/lib

@@ -13,8 +13,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 
 /**
- * Serves a library's store to the lab's clients, as raft-node/PROTOCOL.md specifies. Each library
- * has its own {@code Member}.
+ * A small server around a library such as Hazelcast or jgroups-raft. It answers the lab's clients
+ * as raft-node/PROTOCOL.md specifies. For each library, a class {@code Member} implements {@link
+ * Store}.
  */
 public final class NodeServer {
     private static final String NODE = System.getenv("RAFT_NODE_ID");

@@ -1,6 +1,6 @@
 /**
- * One member of the library's cluster. Any method may throw an exception. Then the operation may
- * have taken effect.
+ * One node of the library under test, such as Hazelcast. If a method throws an exception, the
+ * operation may still have taken effect.
  */
 interface Store {
     /** Returns null if the key does not exist. */

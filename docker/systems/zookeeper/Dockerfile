@@ -1,10 +1,11 @@
-# ZooKeeper as a system under test. The build context holds lib/, which ./prepare fills before the build: containers may not reach
-# Maven Central.
+# ZooKeeper as a system under test. The build context holds lib/, which ./prepare fills before the build, because containers
+# might be unable to reach Maven Central.
 ARG JAVA
 FROM ${JAVA}
 COPY lib /opt/zookeeper
 COPY start /opt/zookeeper/start
-# Run a server until it looks for its peer. When it ends, Java saves the loaded classes, which halves the time of all later starts.
+# Start one of two servers, and stop it when it tries to reach the other. On exit, Java saves the loaded classes, which halves the time
+# of all later starts.
 USER 0
 RUN MY_ID=1 CONFIG="dataDir=/data\nclientPort=7001\nadmin.serverPort=7002\nserver.1=127.0.0.1:7000:7003\nserver.2=127.0.0.1:7004:7005" \
       timeout 60 /opt/zookeeper/start >/tmp/log 2>&1 & \

@@ -11,7 +11,7 @@ import java.util.function.Function;
  * One member of a Hazelcast cluster. Each key is an IAtomicReference.
  *
  * <p>Versions from 3.12 on keep the references in the CP subsystem, which replicates them with
- * Raft. Older versions have only the references that Hazelcast replicates without consensus.
+ * Raft. Older versions replicate the references without consensus.
  */
 final class Member implements Store {
     private final Function<String, IAtomicReference<String>> references;
@@ -36,7 +36,7 @@ final class Member implements Store {
             Config config, int memberCount) throws Exception {
         Object cp;
         try {
-            // Called by name, because this file must also compile with versions before 3.12.
+            // Uses reflection, because this file must also compile with versions before 3.12.
             cp = Config.class.getMethod("getCPSubsystemConfig").invoke(config);
         } catch (NoSuchMethodException before312) {
             // By default, members notice a partition only after five minutes.

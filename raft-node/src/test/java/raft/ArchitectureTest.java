@@ -70,7 +70,10 @@ final class ArchitectureTest {
         SlicesRuleDefinition.slices().matching("raft.(*)..").should().beFreeOfCycles().check(NODE);
     }
 
-    /** The state machine reads snapshots from streams. These classes open no files. */
+    /**
+     * Allowed because the state machine reads snapshots from streams. None of the listed classes
+     * opens files.
+     */
     private static final java.util.List<String> READ_FROM =
             java.util.List.of(
                     "java.io.InputStream", "java.io.DataInputStream", "java.io.IOException");

@@ -4,7 +4,7 @@ package raft.base;
 public enum Refusal {
     /** A reason that this version does not know. Like every refusal, it means "not applied". */
     OTHER(0),
-    /** Only the leader can do this. The reply may name it. */
+    /** Only the leader can do this. The reply may name the leader. */
     NOT_LEADER(1),
     /** Too many requests are waiting; try again later. */
     BUSY(2),
@@ -28,7 +28,7 @@ public enum Refusal {
     NO_SUCH_MEMBER(11),
     /** The cluster's current state does not allow it; the message says why. */
     NOT_POSSIBLE_NOW(12),
-    /** The store or its disks are full. Reads and deletes still work, and deletes free space. */
+    /** The store or its disks are full. Reads and deletes still work; deleting makes room. */
     NO_SPACE(13);
 
     private final int code;

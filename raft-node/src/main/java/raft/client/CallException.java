@@ -8,7 +8,7 @@ public final class CallException extends IOException {
 
     /** Whether the request may have reached the server. */
     public enum Fate {
-        /** The server never received the whole request, so it will never run. */
+        /** The server never received the whole request, so it will never run the request. */
         NOT_SENT,
         /** The request may have been sent. The server may run it, now or later. */
         MAYBE_RECEIVED

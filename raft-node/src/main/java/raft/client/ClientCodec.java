@@ -8,10 +8,10 @@ import java.nio.ByteBuffer;
 /**
  * Encodes and decodes version 1 of the client protocol, described in raft-node/PROTOCOL.md.
  *
- * <p>A {@link ByteBuffer} from an encoder holds a whole frame, length included, ready to be read.
- * Decoders of frames take them as {@link FrameBuffer#next} returns them. For any input, a decoder
- * returns a value or throws {@link ProtocolException}, and allocates no more than a small multiple
- * of the frame's size. All integers are big-endian.
+ * <p>A {@link ByteBuffer} from an encoder holds a whole frame, length included, ready to be read. A
+ * decoder takes a frame without its length, in the form that {@link FrameBuffer#next} returns. For
+ * any input, a decoder returns a value or throws {@link ProtocolException}, and allocates no more
+ * than a small multiple of the frame's size. All integers are big-endian.
  */
 public final class ClientCodec {
     /** The protocol version of this codec. */
@@ -87,7 +87,7 @@ public final class ClientCodec {
      */
     public static ByteBuffer encodeCall(long id, Request request) {
         if (id == 0) {
-            throw new IllegalArgumentException("request id 0 stands for the connection");
+            throw new IllegalArgumentException("request id 0 is reserved");
         }
         return Output.frame(out -> CommandCodec.write(out.u64(id), request));
     }
@@ -113,8 +113,7 @@ public final class ClientCodec {
         }
         long id = frame.getLong();
         if (id == 0) {
-            throw new Fields(frame, 0)
-                    .invalid("A request has id 0, which stands for the connection.");
+            throw new Fields(frame, 0).invalid("A request has id 0, which is reserved.");
         }
         ByteBuffer body = frame.slice();
         Request request = CommandCodec.read(new Fields(frame, id));
@@ -153,7 +152,9 @@ public final class ClientCodec {
                 });
     }
 
-    /** Encodes a result without its reply, for answers that a session stores. */
+    /**
+     * Encodes only a result, without the rest of the reply. Sessions store results in this form.
+     */
     public static Bytes encodeResult(Result result) {
         return Output.bytes(out -> ResultCodec.write(out, result));
     }

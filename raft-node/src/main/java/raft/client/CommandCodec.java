@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.base.Bytes;
 
 /**
- * Encodes requests as operation code, flags, session and fields. Clients and existing logs use
- * these codes, so never reuse one.
+ * Encodes requests as operation code, flags, session and fields. Never give an operation code a new
+ * meaning: clients and Raft logs on disk depend on the codes.
  */
 final class CommandCodec {
     private static final int GET = 1;
@@ -59,10 +59,11 @@ final class CommandCodec {
     /**
      * Reads a request.
      *
-     * @throws ProtocolException if the request is invalid; the message depends only on the bytes
+     * @throws ProtocolException if the request is invalid. The same input always gives the same
+     *     error message
      */
     static Request read(Fields in) throws ProtocolException {
-        int code = in.u8("operation code");
+        int code = in.u8("the operation code");
         if (!isKnown(code)) {
             throw in.unsupported("This server has no operation " + code + ".");
         }
@@ -233,7 +234,7 @@ final class CommandCodec {
             case TAKE_SNAPSHOT -> new Request.Admin.TakeSnapshot();
             case START_ELECTION -> new Request.Admin.StartElection();
             case READ_CONFIGURATION -> new Request.Admin.ReadConfiguration();
-            default -> throw new IllegalStateException("operation " + code + " has no fields");
+            default -> throw new IllegalStateException("unknown operation " + code);
         };
     }
 

@@ -1,6 +1,9 @@
 package raft.client;
 
-/** How fresh the answer to a read must be. Codes are bits 0 and 1 of the flags on the wire. */
+/**
+ * How fresh the answer to a read must be. A request carries the {@link #code()} in bits 0 and 1 of
+ * its flags.
+ */
 public enum Consistency {
     /** The newest value: the leader confirms that it still leads before it answers (§8). */
     LINEARIZABLE(0),

@@ -175,7 +175,7 @@ public final class Credentials {
             if (cause instanceof CertPathBuilderException
                     || (cause instanceof CertPathValidatorException invalid
                             && isOfANamesake(invalid))) {
-                return "its certificate is not signed by an authority of tls-ca";
+                return "its certificate is not signed by an authority in tls-ca";
             }
         }
         String text = String.valueOf(e.getMessage());
@@ -183,7 +183,7 @@ public final class Credentials {
             return "it does not speak TLS, which is required here";
         }
         if (text.contains("Empty client certificate chain")) {
-            return "it shows no certificate that an authority of tls-ca has signed";
+            return "it shows no certificate that an authority in tls-ca has signed";
         }
         if (text.contains("Received fatal alert")) {
             String alert = text.substring(text.lastIndexOf(':'));

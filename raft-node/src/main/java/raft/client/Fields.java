@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the fields of a frame. For any input, it returns a value within {@link Limits} or throws
- * {@link ProtocolException}, and allocates no more than a small multiple of the frame.
+ * Reads the fields of a frame. A malformed field, or a key or value that exceeds {@link Limits},
+ * causes a {@link ProtocolException}. No input makes this class allocate more than a small multiple
+ * of the frame's size.
  */
 final class Fields {
     private final ByteBuffer in;
@@ -58,7 +59,7 @@ final class Fields {
     Bytes key() throws ProtocolException {
         Bytes key = prefix("the key");
         if (key.sizeBytes() == 0) {
-            throw invalid("A key has at least one byte.");
+            throw invalid("A key must not be empty.");
         }
         return key;
     }

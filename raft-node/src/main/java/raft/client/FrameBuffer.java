@@ -49,7 +49,7 @@ public final class FrameBuffer {
      * frame is valid until {@link #space} is called.
      *
      * @param frameBytesMax maximum size of a frame, ≤ {@link Limits#FRAME_BYTES_MAX}
-     * @throws ProtocolException with request id 0 if the announced length exceeds it
+     * @throws ProtocolException with request id 0 if the announced length exceeds that maximum
      */
     public @Nullable ByteBuffer next(int frameBytesMax) throws ProtocolException {
         int pending = data.position() - start;
@@ -75,9 +75,7 @@ public final class FrameBuffer {
         return frame;
     }
 
-    /**
-     * Returns the buffer's size, or the size it must grow to for the frame that has partly arrived.
-     */
+    /** Returns the buffer size that the unfinished frame needs, but at least the current size. */
     public int neededBytes() {
         int pending = data.position() - start;
         return pending < LENGTH_BYTES

@@ -1,8 +1,8 @@
 package raft.client;
 
 /**
- * Size limits of the client protocol, in bytes. They belong to version 1, so both sides may rely on
- * them.
+ * Limits of the client protocol; sizes are in bytes. Version 1 of the protocol fixes these limits,
+ * so client and server may rely on them.
  */
 public final class Limits {
     /** Maximum size of a key; the minimum is 1. */
@@ -35,7 +35,7 @@ public final class Limits {
 
     /**
      * Maximum number of answers that a session stores. A write is refused if its sequence number is
-     * this far above the lowest number that the client still waits for.
+     * at least this far above that of the client's oldest unanswered write.
      */
     public static final int SESSION_ANSWERS_MAX = 1024;
 
@@ -45,7 +45,7 @@ public final class Limits {
      */
     public static final int NODE_ID_CHARACTERS_MAX = 64;
 
-    /** Maximum size of node ids, cluster ids, addresses and leader hints, in UTF-8. */
+    /** Maximum size of a field that holds an id, an address or a leader hint, in UTF-8. */
     public static final int ID_BYTES_MAX = 255;
 
     /** Maximum size of reasons and messages, in UTF-8. The sender truncates longer ones. */

@@ -23,7 +23,7 @@ public record Member(String id, String peerAddress, boolean voter) {
                         && id.chars().allMatch(Member::mayStandInAnId);
         if (!allowed) {
             throw new IllegalArgumentException(
-                    "a node's id has 1 to "
+                    "a node's id must have 1 to "
                             + Limits.NODE_ID_CHARACTERS_MAX
                             + " letters, digits, dots, underscores and hyphens");
         }

@@ -17,7 +17,8 @@ import javax.net.ssl.SSLException;
 
 /**
  * Opens a connection: TCP, then TLS if there are credentials, then the handshake of the client
- * protocol. One deadline covers all steps, so the channel must be non-blocking.
+ * protocol. One deadline covers all steps. The channel is non-blocking, so that no step can wait
+ * past the deadline.
  */
 final class Opening {
     private final Selector selector;
@@ -120,7 +121,7 @@ final class Opening {
         await(selector, key, operation, deadlineNanos);
     }
 
-    /** Waits until the channel is ready for {@code operation}. */
+    /** Waits for the channel to be ready for {@code operation}, at most until the deadline. */
     static void await(Selector selector, SelectionKey key, int operation, long deadlineNanos)
             throws IOException {
         long nanos = deadlineNanos - System.nanoTime();

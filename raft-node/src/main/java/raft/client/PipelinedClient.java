@@ -23,10 +23,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Sends many requests at once, over one or more connections that share one thread.
  *
- * <p>Requests made while the thread is busy leave together in one packet, and a node's replies
- * return together too. This makes it fast. Like {@link ClientConnection}, it never retries a
- * request and never follows a leader hint. It has no timeouts: a request ends with its reply or
- * with its connection.
+ * <p>Requests made while the thread is busy are sent together, which saves system calls. Like
+ * {@link ClientConnection}, this client never retries a request and never follows a leader hint. It
+ * has no timeouts: a request ends with its reply or with its connection.
  */
 public final class PipelinedClient implements AutoCloseable {
     private static final int SEND_BYTES = 256 << 10;
@@ -45,7 +44,10 @@ public final class PipelinedClient implements AutoCloseable {
     private final List<Connection> open = new ArrayList<>();
     private final List<Connection> dirty = new ArrayList<>();
 
-    /** Told how a request ended. Runs on the client's thread and must not block. */
+    /**
+     * Receives the outcome of a request. It must not block, because it usually runs on the client's
+     * thread.
+     */
     public interface Callback {
         /** The node answered. */
         void replied(Reply reply);
@@ -72,7 +74,7 @@ public final class PipelinedClient implements AutoCloseable {
     /**
      * Connects and performs the handshake; blocks.
      *
-     * @param timeoutMillis for both together, > 0
+     * @param timeoutMillis total time limit for connecting and the handshake; must be positive
      * @throws CallException like {@link ClientConnection#connect}
      */
     public Connection connect(String host, int port, long timeoutMillis) throws CallException {
@@ -101,7 +103,7 @@ public final class PipelinedClient implements AutoCloseable {
         }
     }
 
-    /** Performs the handshakes with a temporary selector, on the caller's thread. */
+    /** Connects and performs the handshake with a temporary selector, on the caller's thread. */
     private static Wire open(
             SocketChannel channel,
             InetSocketAddress target,

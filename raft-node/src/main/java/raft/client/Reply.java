@@ -12,9 +12,9 @@ public sealed interface Reply {
     /**
      * The request took effect exactly once, between request and reply.
      *
-     * @param term the term in which it was answered; 0 if the server has none
-     * @param logIndex index of the request's log entry, or the index that a read reflects; 0 if the
-     *     server has none
+     * @param term the term in which it was answered; 0 if unknown
+     * @param logIndex index of the request's log entry, or the index that a read reflects; 0 if
+     *     unknown
      */
     record Ok(Result result, long term, long logIndex) implements Reply {}
 

@@ -107,9 +107,9 @@ public sealed interface Request {
     }
 
     /**
-     * Sets {@code value} if the key's current version is {@code version}. The version counts the
-     * writes since the key was absent. Answers {@link Result.Number} with the new version, or
-     * {@link Result.CompareFailed}.
+     * Sets {@code value} if the key's current version is {@code version}. A new key has version 1,
+     * and each write adds 1. Answers {@link Result.Number} with the new version, or {@link
+     * Result.CompareFailed}.
      *
      * @param version 0 if the key must be absent; {@link #ANY_VERSION} to accept any version
      */
@@ -154,8 +154,8 @@ public sealed interface Request {
     }
 
     /**
-     * Adds to a set, which may already contain the element. Answers {@link Result.Number}: its new
-     * size.
+     * Adds to a set, which may already contain the element. Answers {@link Result.Number}: the new
+     * size of the set.
      */
     record AddToSet(Bytes key, Bytes element) implements Write {
         public AddToSet {

@@ -24,10 +24,15 @@ public sealed interface Result {
      */
     record Number(long number) implements Result {}
 
-    /** A value and the number of writes since its key was absent, ≥ 1. */
+    /**
+     * A key's value and version. The version is 1 after the key is created, and grows by 1 with
+     * each further write.
+     */
     record Versioned(long version, Bytes value) implements Result {}
 
-    /** The elements of a list, a set or a queue, in its order; may be empty. */
+    /**
+     * The elements of a list, a set or a queue; may be empty. Lists and queues keep their order.
+     */
     record Elements(List<Bytes> elements) implements Result {
         public Elements {
             elements = List.copyOf(elements);

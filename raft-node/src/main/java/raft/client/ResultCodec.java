@@ -5,7 +5,10 @@ import raft.base.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes results as a code, then fields. Clients know the codes, so never reuse one. */
+/**
+ * Encodes a result as a type code followed by its fields. Clients rely on the codes, so never
+ * change the meaning of one.
+ */
 final class ResultCodec {
     private static final int DONE = 0;
     private static final int FOUND = 1;
@@ -65,7 +68,7 @@ final class ResultCodec {
                 yield new Result.Keys(in.keys(), more);
             }
             case CONFIGURATION -> readConfiguration(in);
-            default -> throw in.invalid("A reply has the unknown result " + code + ".");
+            default -> throw in.invalid("A reply has the unknown result code " + code + ".");
         };
     }
 

@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * A client of the whole cluster that retries until it has an answer or its time is up. It follows
  * leader hints, tries other nodes and reconnects. Writes go through a session, so each runs at most
- * once even if it is sent several times (thesis §6.3). If the server has no sessions, a write is
- * not repeated after a missing answer.
+ * once even if it is sent several times (thesis §6.3). If the server does not support sessions, a
+ * write is not repeated after a missing answer.
  *
  * <p>{@link Reply.Ok} means that the request took effect once, {@link Reply.Refused} that it never
  * will. {@link Reply.Unknown} means that the client could not find out in time. If there is no
@@ -128,8 +128,8 @@ public final class SessionClient implements AutoCloseable {
      * Marks the session as used without a write, so that it is not the next one that the store
      * evicts.
      *
-     * @return refused as {@link Refusal#SESSION_EXPIRED} if the store has evicted it. The next
-     *     write then registers another
+     * @return the reply. It is a refusal with {@link Refusal#SESSION_EXPIRED} if the store has
+     *     evicted the session; the next write then registers a new session
      */
     public synchronized Reply keepAlive(long timeoutMillis) {
         Attempts attempts = new Attempts(new Request.Session.KeepAlive(session), timeoutMillis);
@@ -235,7 +235,7 @@ public final class SessionClient implements AutoCloseable {
             return new Reply.Unknown(message);
         }
 
-        /** Returns whether another attempt would get the same refusal. */
+        /** Returns whether this refusal ends the retries. */
         private static boolean isFinal(Reply.Refused refused) {
             return switch (refused.reason()) {
                 case INVALID,
@@ -252,8 +252,8 @@ public final class SessionClient implements AutoCloseable {
         }
 
         /**
-         * Returns whether an earlier attempt may have ended differently. WRONG_TYPE is the answer
-         * stored in the session, so it is the answer to all attempts.
+         * Returns whether an earlier attempt may have ended differently. That is impossible for
+         * WRONG_TYPE: the session stores this answer and repeats it for every attempt.
          */
         private static boolean speaksOfThisAttempt(Reply.Refused refused) {
             return refused.reason() != Refusal.WRONG_TYPE;

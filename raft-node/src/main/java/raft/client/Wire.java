@@ -37,7 +37,7 @@ public sealed interface Wire {
      */
     boolean hasInput() throws IOException;
 
-    /** Sends bytes that were taken but not sent yet. Returns whether all of them were sent. */
+    /** Sends the bytes that {@link #write} has buffered. Returns whether all of them were sent. */
     boolean flush() throws IOException;
 
     /** Tells the other side that no more data will come. */
@@ -78,20 +78,19 @@ public sealed interface Wire {
 
     /**
      * A connection with TLS, through an {@link SSLEngine}. {@link #read} performs the handshake;
-     * until it is complete, {@link #write} takes nothing. Holds at most one TLS record per
-     * direction.
+     * until it is complete, {@link #write} takes nothing.
      */
     final class Tls implements Wire {
         private final SocketChannel channel;
         private final SSLEngine engine;
 
-        /** Received but not decrypted; ready to be filled. */
+        /** Bytes received but not yet decrypted. The buffer is in write mode. */
         private final ByteBuffer netIn;
 
-        /** Decrypted but not returned by {@link #read}; ready to be read. */
+        /** Bytes decrypted but not yet returned to the caller. The buffer is in read mode. */
         private final ByteBuffer plain;
 
-        /** Encrypted but not sent; ready to be read. */
+        /** Bytes encrypted but not yet sent. The buffer is in read mode. */
         private final ByteBuffer netOut;
 
         private boolean ended;
@@ -148,8 +147,7 @@ public sealed interface Wire {
         }
 
         /**
-         * Decrypts until there is plain text, more bytes must arrive, or this side has to send
-         * first.
+         * Decrypts until there is plain text. Stops early if it would have to wait for the socket.
          */
         private void decrypt() throws IOException {
             boolean goOn = true;

@@ -1,8 +1,8 @@
 /**
  * The client protocol: requests, replies, their encoding, and clients.
  *
- * <p>Shared by node, harness and shell. For other languages, raft-node/PROTOCOL.md describes it.
- * Must not depend on Raft's internals.
+ * <p>Shared by node, harness and shell. To write a client in another language, read
+ * raft-node/PROTOCOL.md. Must not depend on Raft's internals.
  */
 @NullMarked
 package raft.client;

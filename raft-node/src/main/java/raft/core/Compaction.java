@@ -83,8 +83,7 @@ final class Compaction {
         snapshots.add(snapshot);
         long bytesMax = config.limits().snapshotLogBytes();
         // Keep some entries, so that a follower that is only a little behind needs no snapshot.
-        // Entries that were committed in this step must stay too, because they are applied at its
-        // end.
+        // Also keep the entries that are not applied yet.
         long index =
                 Math.min(log.indexBehind(snapshot.index(), bytesMax / 4), state.appliedIndex());
         if (state.role() instanceof Role.Leader leader
@@ -115,7 +114,8 @@ final class Compaction {
     /**
      * Starts to send the newest snapshot to this follower.
      *
-     * @return false if no snapshot covers the entry that added the follower; then one will be taken
+     * @return false if a newer snapshot must be taken first: the snapshot must include the entry
+     *     that added the follower to the cluster
      */
     boolean beginSnapshot(Progress progress) {
         Snapshot newest = snapshots.newest();

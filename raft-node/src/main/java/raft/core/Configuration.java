@@ -12,9 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The members of a cluster: voters, whose majorities decide, and learners, which receive the log
- * but are never counted (thesis §4.1, §4.2.1). {@link Membership} knows which configuration
- * applies.
+ * The members of a cluster. Voters count towards a majority. Learners receive the log but do not
+ * count (thesis §4.1, §4.2.1). {@link Membership} knows which configuration applies.
  *
  * @param members sorted by id, without duplicates; empty for a node that waits to be added
  */
@@ -30,8 +29,8 @@ public record Configuration(List<Member> members) {
     static final int MEMBER_COUNT_MAX = 1024;
 
     /**
-     * @param address where other members reach the node, which the algorithm does not interpret;
-     *     may be empty
+     * @param address where other members reach the node; may be empty. The algorithm does not
+     *     interpret the address
      * @param addedIndex log index of the entry that added the member; 0 for initial members
      */
     public record Member(NodeId id, String address, boolean voter, long addedIndex) {
@@ -107,7 +106,7 @@ public record Configuration(List<Member> members) {
         return new Configuration(members.stream().filter(member -> !member.id.equals(id)).toList());
     }
 
-    /** Returns the format that log entries and snapshots use. */
+    /** Encodes this configuration for a log entry or a snapshot. */
     public Bytes encode() {
         int sizeBytes = Integer.BYTES;
         for (Member member : members) {
@@ -127,14 +126,15 @@ public record Configuration(List<Member> members) {
     }
 
     /**
-     * @throws IllegalArgumentException if {@link #encode} never writes such bytes
+     * @throws IllegalArgumentException if the bytes are malformed
      */
     public static Configuration decode(Bytes bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes.unsafeArray());
         try {
             int count = in.getInt();
             if (count < 0 || count > MEMBER_COUNT_MAX) {
-                throw new IllegalArgumentException(count + " members");
+                throw new IllegalArgumentException(
+                        "a configuration cannot have " + count + " members");
             }
             List<Member> members = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
@@ -145,7 +145,8 @@ public record Configuration(List<Member> members) {
                 members.add(new Member(id, address, (flags & VOTER) != 0, addedIndex));
             }
             if (in.hasRemaining()) {
-                throw new IllegalArgumentException(in.remaining() + " bytes too many");
+                throw new IllegalArgumentException(
+                        "a configuration is followed by " + in.remaining() + " extra bytes");
             }
             return new Configuration(members);
         } catch (java.nio.BufferUnderflowException e) {

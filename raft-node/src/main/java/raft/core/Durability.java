@@ -8,8 +8,8 @@ import java.util.List;
  * Knows which writes are on the disk, and holds back messages until what they promise is durable.
  *
  * <p>Votes, vote requests and acknowledgements are promises. They are sent only once the promise
- * would survive a crash (§5.1, thesis §3.8). Each batch of writes gets a ticket. Batches reach the
- * disk in order, so a durable ticket covers all earlier ones too.
+ * would survive a crash (§5.1, thesis §3.8). Each batch of writes gets a sequence number, called a
+ * ticket. Batches reach the disk in order, so if one batch is durable, all earlier batches are too.
  */
 final class Durability {
     private final RaftLog log;
@@ -48,8 +48,11 @@ final class Durability {
     }
 
     /**
-     * Notes that the log now begins after a durable snapshot. A log that does not hold the
-     * snapshot's last entry is removed as a whole (§7).
+     * Queues a write that makes the log begin after {@code index}. A durable snapshot must cover
+     * the entries up to that index.
+     *
+     * @param keepsSuffix whether the later entries stay; false if the log does not hold the
+     *     snapshot's last entry (§7)
      */
     void writeStart(long index, long term, boolean keepsSuffix) {
         writes.add(new LogWrite.StartAfter(index, term, keepsSuffix));
@@ -87,10 +90,10 @@ final class Durability {
     /**
      * Notes that everything up to {@code ticket} is durable.
      *
-     * <p>A write makes the log durable up to the entry that was last when the write was issued, but
-     * not beyond any later truncation. Comparing the entry's term would not be enough: an entry
-     * that was replaced and then restored has its old term again, while its truncation is still on
-     * the way to the disk.
+     * <p>A batch makes durable all entries that the log held when the batch was issued, except
+     * those that were truncated since. A truncated entry does not count even if the same entry was
+     * appended again, because the truncation may still be on its way to the disk and would remove
+     * it there.
      */
     void persisted(long ticket, long nowNanos) {
         silentSinceNanos = nowNanos;

@@ -55,7 +55,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Answer an operator's request "done". */
+    /** Answer "done" to an operator's request. */
     record Done(long requestId) implements Effect {}
 
     /** Answer "unknown": the request may have been applied, or may still be applied later. */
@@ -101,10 +101,10 @@ public sealed interface Effect {
      */
     record Configured(long index, Configuration configuration) implements Effect {}
 
-    /** All log entries from {@code fromIndex} on were removed. For logs, status and traces only. */
+    /** All log entries from {@code fromIndex} on were removed. For diagnostics only. */
     record Truncated(long fromIndex) implements Effect {}
 
-    /** The role, the term or the known leader changed. For logs, status and traces only. */
+    /** The role, the term or the known leader changed. For diagnostics only. */
     record Transition(
             RoleName from,
             RoleName to,
@@ -114,7 +114,7 @@ public sealed interface Effect {
             String reason)
             implements Effect {}
 
-    /** The roles of Figure 4, and the pre-candidate of thesis §9.6. */
+    /** The roles in Figure 4 of the Raft paper, and the pre-candidate of thesis §9.6. */
     enum RoleName {
         FOLLOWER,
         PRE_CANDIDATE,

@@ -4,7 +4,8 @@ import raft.base.Refusal;
 
 /**
  * Elections (§5.2, §5.4.1) with pre-votes (thesis §9.6). This node refuses to vote while a leader
- * is alive (thesis §4.2.3) or may hold a lease that depends on this node (thesis §6.4.1).
+ * is alive (thesis §4.2.3). It also refuses while a leader's lease may depend on this node (thesis
+ * §6.4.1).
  */
 final class Elections {
     private final State state;
@@ -28,9 +29,9 @@ final class Elections {
     /**
      * Returns whether this node may start an election.
      *
-     * <p>Learners may not, nor may nodes that have not been added yet or whose removal is
-     * committed. A removed node may start one until it knows that its removal is committed.
-     * Otherwise the entry that removes it might never be committed (thesis §4.2.2, Figure 4.6).
+     * <p>Learners and nodes that have not been added yet may not. A removed node may start an
+     * election until it knows that its removal is committed. Otherwise the entry that removes it
+     * might never be committed (thesis §4.2.2, Figure 4.6).
      */
     boolean mayStartElection() {
         if (state.repair.isRunning()) {
@@ -49,8 +50,8 @@ final class Elections {
                     state.term(), null, "election timeout; this node may not start an election");
         }
         if (membership.latest().contains(config.self())) {
-            // The leader sends nothing to a removed learner. So the learner must ask, or it would
-            // never learn of its removal.
+            // The leader sends nothing to a removed learner. So the learner must contact the
+            // voters, or it would never learn of its removal.
             transitions.askForPreVotes();
         }
         electionTimer.draw(state.nowNanos());
@@ -100,8 +101,8 @@ final class Elections {
      * Returns whether a leader's lease may still depend on this node (thesis §6.4.1).
      *
      * <p>A follower that sees a higher term forgets its leader. But the old leader may serve reads
-     * until its lease ends, so this node refuses to vote for a whole election timeout after it last
-     * heard from that leader.
+     * until its lease ends. So this node does not vote until an election timeout has passed since
+     * it last heard from that leader.
      */
     private boolean leaseMayHold() {
         return config.leaseDriftPercent() != RaftConfig.NO_LEASE && leaderWasHeardLately();
@@ -211,8 +212,8 @@ final class Elections {
                     Refusal.NOT_POSSIBLE_NOW,
                     "A leader's lease may depend on this node; transfer the leadership instead.");
         } else {
-            // The others should vote even if they hear from a live leader, unless they may have
-            // promised it a lease.
+            // The others should vote even if they hear from a live leader, unless leases are
+            // enabled.
             transitions.becomeCandidate(
                     "an operator asked for an election",
                     config.leaseDriftPercent() == RaftConfig.NO_LEASE);

@@ -18,7 +18,7 @@ public sealed interface Event {
 
     record Receive(NodeId from, Message message) implements Event {}
 
-    /** All writes of {@link Effect.Persist} up to and including {@code ticket} are durable. */
+    /** The {@link Effect.Persist} with this ticket and all earlier ones are durable. */
     record Persisted(long ticket) implements Event {}
 
     /**
@@ -67,8 +67,8 @@ public sealed interface Event {
     record TakeSnapshot(long requestId) implements Event {}
 
     /**
-     * The disk has no space for more data, or has space again. The space that is left on a full
-     * disk is reserved for terms, votes, deletes and membership changes.
+     * The disk has become full, or has space again. A disk that counts as full still has a reserve
+     * for terms, votes, deletes and membership changes.
      */
     record DiskFull(boolean full) implements Event {}
 

@@ -91,8 +91,8 @@ final class Following {
 
     /**
      * Returns the message without the entries that this node has compacted. They are committed, so
-     * the leader has the same ones (§5.4.3). A message that ends before the log begins is returned
-     * unchanged.
+     * the leader has the same ones (§5.4.3). If the message ends before the log's base index, it is
+     * returned unchanged.
      */
     private Message.AppendEntries withoutCompacted(Message.AppendEntries append) {
         long baseIndex = log.baseIndex();
@@ -129,7 +129,8 @@ final class Following {
         if (!state.repair.isRunning()) {
             state.commitUpTo(heartbeat.commit());
         } else if (heartbeat.commit() > 0) {
-            // The leader still counts on entries that this node has lost.
+            // A heartbeat's commit index never exceeds what the leader believes this node holds.
+            // So the leader may not know yet that this node has lost entries.
             durability.sendAfterLog(from, state.repairNeeded(log.lastIndex()));
         }
     }

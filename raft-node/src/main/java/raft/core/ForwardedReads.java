@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Reads that a follower serves itself. It first asks the leader which index it must apply (thesis
- * §6.4).
+ * Reads that a follower serves itself. The follower asks the leader for a read index, and serves
+ * the reads once it has applied the log up to that index (thesis §6.4).
  *
- * <p>One request is on its way at a time. Reads that arrive in the meantime share the next one,
- * because an answer does not cover reads that arrived after its request was sent.
+ * <p>Only one request to the leader is in flight at a time. Reads that arrive in the meantime share
+ * the next request, because an answer does not cover reads that arrived after its request was sent.
  */
 final class ForwardedReads {
     private List<Long> waiting = new ArrayList<>();
@@ -87,7 +87,7 @@ final class ForwardedReads {
         }
     }
 
-    /** Removes the reads that can be served now and passes them on. */
+    /** Removes the reads that can be served now, and calls {@code idAndReadIndex} for each. */
     void serve(long appliedIndex, BiConsumer<Long, Long> idAndReadIndex) {
         while (!confirmed.isEmpty() && confirmed.peekFirst().readIndex <= appliedIndex) {
             Confirmed next = confirmed.removeFirst();

@@ -123,8 +123,8 @@ final class Handover {
     }
 
     /**
-     * Answers the transfer of a former leader once the next leader is known, or the deadline has
-     * passed.
+     * Answers a transfer request that was still open when this node stepped down. The answer is
+     * sent once the next leader is known or the deadline has passed.
      */
     void endOpenTransfer() {
         Role.Transfer transfer = state.openTransfer;

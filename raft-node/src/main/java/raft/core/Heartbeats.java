@@ -2,8 +2,8 @@ package raft.core;
 
 /**
  * Heartbeat rounds. If a majority answers a round, this node was still the leader when it sent the
- * round. Three features depend on that: reads (thesis §6.4), leases (thesis §6.4.1), and leaders
- * that step down without a quorum (CheckQuorum, thesis §6.2).
+ * round. Three features depend on that: reads (thesis §6.4), leases (thesis §6.4.1), and stepping
+ * down after losing the quorum (CheckQuorum, thesis §6.2).
  */
 final class Heartbeats {
     private final State state;
@@ -49,8 +49,8 @@ final class Heartbeats {
 
     /**
      * Returns whether no majority has answered for two election timeouts (CheckQuorum, thesis
-     * §6.2). No follower waits longer before it starts an election, so another leader may have been
-     * elected.
+     * §6.2). A follower waits at most that long before it starts an election, so another leader may
+     * have been elected.
      */
     boolean quorumContactIsLost(Role.Leader leader) {
         long contact = state.reachedByMajority(leader, state.nowNanos(), Progress::lastAckNanos);
@@ -60,8 +60,8 @@ final class Heartbeats {
     /**
      * Returns whether the leader may serve reads by its lease (thesis §6.4.1).
      *
-     * <p>Such a read uses the current state machine. That is enough: everything that was committed
-     * when this step began had been applied by then.
+     * <p>Such a read uses the current state machine. That is enough, because each {@link Raft#step}
+     * applies all committed entries before it returns.
      */
     boolean leaseHolds(Role.Leader leader) {
         return config.leaseDriftPercent() != RaftConfig.NO_LEASE
@@ -75,8 +75,8 @@ final class Heartbeats {
      * Extends the lease by the rounds that a majority has answered.
      *
      * <p>A node that received a heartbeat refuses to elect another leader for one election timeout
-     * on its own clock. The lease counts from the earlier time at which the heartbeat was sent. It
-     * is also shorter than the timeout, because this node's clock may be the slower one.
+     * on its own clock. So the lease starts when the heartbeat was sent, before any node received
+     * it. The lease is shorter than the timeout, because this node's clock may be the slower one.
      */
     void extendLease(Role.Leader leader) {
         if (leader.unconfirmedRounds.isEmpty()) {

@@ -11,8 +11,7 @@ import java.util.TreeMap;
  *
  * <p>The message of a violation begins with the rule's name and a colon, here and in other classes.
  *
- * <p>Three rules are checked at the moment when a leader acts: {@link #committed}, {@link #sent}
- * and {@link #served}.
+ * <p>The static methods, such as {@link #committed}, check a single action of a leader.
  *
  * <p>Other classes check these rules, because it is cheaper there: the log is contiguous and its
  * terms never decrease ({@link RaftLog#append}), committed entries are never truncated ({@link
@@ -63,7 +62,7 @@ final class Invariants {
         require(
                 raft.appliedIndex() >= appliedIndex,
                 raft,
-                "what is applied stays (§5.3): applied fell from %s to %s",
+                "what is applied stays (§5.3): the applied index fell from %s to %s",
                 appliedIndex,
                 raft.appliedIndex());
         // applied ≤ commit ≤ last; durable ≤ last.
@@ -91,7 +90,7 @@ final class Invariants {
         require(
                 newest >= snapshotIndex,
                 raft,
-                "snapshots only get newer (§7): the snapshot fell from %s to %s",
+                "snapshots only get newer (§7): the snapshot index fell from %s to %s",
                 snapshotIndex,
                 newest);
         require(
@@ -171,8 +170,9 @@ final class Invariants {
     }
 
     /**
-     * Checks that a leader sends a member no entries from before the member was added. They could
-     * give a replaced node its old vote back, and it might vote twice.
+     * Checks that a leader sends a member no entries from before the member was added. Those
+     * entries may list a replaced node as a voter. That node has forgotten its votes, so it might
+     * vote twice in one term.
      */
     static void sent(NodeId peer, Progress progress, int entryCount) {
         if (entryCount > 0 && progress.nextIndex() <= progress.addedIndex()) {
@@ -190,7 +190,7 @@ final class Invariants {
     /**
      * Checks a read that a leader is about to serve (thesis §6.4). The leader must have committed
      * an entry of its term. The read's heartbeat round must have begun after the read arrived. The
-     * state must include everything that the leader knew to be committed at that time.
+     * state must include everything that the leader knew to be committed when the read arrived.
      */
     static void served(State state, Role.Leader leader, Role.PendingRead read) {
         if (state.commitIndex() < leader.termStartIndex
@@ -203,7 +203,7 @@ final class Invariants {
                             + state.commitIndex()
                             + ", applied "
                             + state.appliedIndex()
-                            + " and a term that began at "
+                            + " and a term that began at index "
                             + leader.termStartIndex);
         }
     }
@@ -219,13 +219,14 @@ final class Invariants {
                             + state.commitIndex()
                             + ", applied "
                             + state.appliedIndex()
-                            + " and a term that began at "
+                            + " and a term that began at index "
                             + leader.termStartIndex);
         }
     }
 
     /**
-     * Returns which rule a leader breaks by sending this read index to a follower, or null.
+     * Checks a read index that a leader sent to a follower. Returns an error message if the index
+     * is too low, otherwise null.
      *
      * @param knownCommitIndex the follower's commit index when it asked the leader
      */
@@ -252,7 +253,7 @@ final class Invariants {
             require(
                     match <= raft.lastIndex(),
                     raft,
-                    "match is in the leader's log (§5.3): match %s, last %s",
+                    "match index is in the leader's log (§5.3): match %s, last %s",
                     match,
                     raft.lastIndex());
             long next = peer.getValue().nextIndex();
@@ -287,8 +288,8 @@ final class Invariants {
         require(
                 !own || raft.commitIndex() >= raft.termStartIndex(),
                 raft,
-                "no change of members before an entry of the term (thesis §4.1): commit %s, but"
-                        + " the term starts at %s",
+                "a leader commits before it changes members (thesis §4.1): commit %s, but"
+                        + " its term starts at index %s",
                 raft.commitIndex(),
                 raft.termStartIndex());
         require(

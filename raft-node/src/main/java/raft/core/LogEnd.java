@@ -3,11 +3,11 @@ package raft.core;
 import java.util.Comparator;
 
 /**
- * Where a log ends: term and index of its last entry, both 0 for an empty log. The greater one is
- * more up-to-date (§5.4.1): terms are compared first, then indexes.
+ * Where a log ends: term and index of its last entry, both 0 for an empty log. A greater {@code
+ * LogEnd} means a more up-to-date log (§5.4.1). Terms are compared first, then indexes.
  *
- * <p>The end of a follower's log can go back in this order, because a leader may replace its
- * entries by those of an earlier term (Figure 8).
+ * <p>A follower's {@code LogEnd} can decrease, because a leader may replace the follower's entries
+ * with entries of an earlier term (Figure 8).
  */
 public record LogEnd(long term, long index) implements Comparable<LogEnd> {
     public static final LogEnd EMPTY = new LogEnd(0, 0);

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A record of the log on disk. Records are written in the order given, to one append-only stream.
+ * One record in the write-ahead log. Records are written in the order given, to one append-only
+ * stream.
  */
 public sealed interface LogWrite {
     /** currentTerm and votedFor (Figure 2, persistent state). */

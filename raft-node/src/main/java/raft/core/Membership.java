@@ -168,7 +168,7 @@ final class Membership {
     /**
      * Returns why {@code change} is impossible now, in one sentence, or null if it is possible.
      *
-     * @param change unless it adds a member, the member must exist
+     * @param change a promotion or a removal must name a current member
      */
     @Nullable String objection(Change change) {
         Configuration now = latest();

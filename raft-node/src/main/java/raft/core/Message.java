@@ -79,7 +79,8 @@ public sealed interface Message {
      *
      * @param commit the leader's commit index, but at most the index that the follower is known to
      *     hold
-     * @param round number of the heartbeat round in this term; confirms reads (thesis §6.4)
+     * @param round number of the heartbeat round in this term. The leader uses the answers to a
+     *     round to confirm reads (thesis §6.4)
      */
     record Heartbeat(long term, long commit, long round) implements Message {}
 

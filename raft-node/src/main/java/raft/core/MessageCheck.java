@@ -3,12 +3,12 @@ package raft.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks each message of a peer before it changes anything.
+ * Checks each message from a peer before this node acts on it.
  *
  * <p>Correct nodes never send a message that breaks a rule of Raft. Such a message comes from a bug
- * or an attacker, so this node ignores it and disconnects its sender. It does not stop: otherwise
- * one wrong node could stop all others. The invariants of this node's own state are checked
- * elsewhere, and they do stop it.
+ * or an attacker, so this node ignores it and disconnects its sender. This node does not stop:
+ * otherwise one faulty node could stop all others. It does stop if its own state breaks an
+ * invariant, which is checked elsewhere.
  *
  * <p>The report of a broken rule is one sentence that begins with the rule's name and a colon, as
  * in {@link Invariants}.
@@ -47,7 +47,7 @@ final class MessageCheck {
                     + state.term();
         }
         if (term < state.term()) {
-            // This node only tells the sender the current term.
+            // The message is stale, so this node at most tells the sender the current term.
             return null;
         }
         NodeId leader = term == state.term() ? state.leader() : null;
@@ -107,8 +107,8 @@ final class MessageCheck {
         if (broken == null) {
             broken = ofEntry(index, term, append.term());
         }
-        // If the logs do not match here, nothing is appended. Then this node does not know the
-        // members before the entries, so it cannot check membership changes.
+        // If the logs do not match here, nothing is appended. Then this node does not know
+        // which configuration precedes the entries, so it cannot check membership changes.
         boolean meets = index < log.baseIndex() || log.matches(index, term);
         long firstNewIndex = 0;
         Configuration members = null;
@@ -147,8 +147,8 @@ final class MessageCheck {
 
     /**
      * Checks an entry of the leader's log against this log. Every leader has all committed entries,
-     * and it changes none of its own while it leads. So committed entries must match, and so must
-     * entries that matched before in this term.
+     * and a leader only appends to its log. So committed entries must match, and so must entries
+     * that have already matched in this term.
      */
     private @Nullable String ofEntry(long index, long term, long messageTerm) {
         long agreedIndex = messageTerm == state.term() ? following.agreedIndex() : 0;
@@ -167,13 +167,13 @@ final class MessageCheck {
     }
 
     /**
-     * Checks a heartbeat's commit index. During a repair it may be beyond the log, because the
-     * leader may not know of the loss yet.
+     * Checks a heartbeat's commit index. If this node lost entries and is repairing its log, the
+     * index may be beyond the end of the log: the leader may not know of the loss yet.
      */
     private @Nullable String ofCommit(long commitIndex) {
         return commitIndex <= log.lastIndex() || state.repair.isRunning()
                 ? null
-                : "leader completeness (§5.4): told that index "
+                : "leader completeness (§5.4): this node was told that index "
                         + commitIndex
                         + " is committed, but the log ends at "
                         + log.lastIndex()
@@ -183,7 +183,7 @@ final class MessageCheck {
     private @Nullable String ofMatch(long term, long matchIndex) {
         return matchIndex <= log.lastIndex() || !leads(term)
                 ? null
-                : "match is in the leader's log (§5.3): acknowledged index "
+                : "match index is in the leader's log (§5.3): acknowledged index "
                         + matchIndex
                         + ", but this leader's log ends at "
                         + log.lastIndex();
@@ -207,11 +207,11 @@ final class MessageCheck {
         return !fits || piece.index() == 0
                 ? "pieces lie within their snapshot (§7): "
                         + piece.data().sizeBytes()
-                        + " bytes at "
+                        + " bytes at offset "
                         + piece.offsetBytes()
-                        + " of "
+                        + ", in a snapshot of "
                         + piece.sizeBytes()
-                        + " for index "
+                        + " bytes for index "
                         + piece.index()
                 : ofPosition(piece.index(), piece.snapshotTerm(), piece.term());
     }

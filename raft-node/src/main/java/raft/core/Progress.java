@@ -124,8 +124,9 @@ final class Progress {
     /**
      * Returns whether this follower needs a snapshot instead of log entries.
      *
-     * <p>The leader never sends entries from before the follower joined. They may list a replaced
-     * node as a voter. That node has forgotten its votes, so it might vote twice in one term.
+     * <p>The leader never sends entries from before the follower joined. They may contain an old
+     * configuration in which a node that has since lost its disk is still a voter. That node has
+     * forgotten its votes, so it might vote twice in one term.
      *
      * @param baseIndex last index that was compacted
      */
@@ -148,7 +149,10 @@ final class Progress {
         probeOutstanding = true;
     }
 
-    /** Notes that the follower asks for this snapshot from {@code offsetBytes} on. */
+    /**
+     * Notes that the follower asks for the chunk at {@code offsetBytes} of the snapshot with the
+     * given index.
+     */
     void chunkWanted(long index, long offsetBytes) {
         Snapshot pinned = snapshot;
         if (pinned != null && pinned.index() == index && offsetBytes < pinned.sizeBytes()) {

@@ -38,10 +38,10 @@ import java.util.Map;
  * gives group commit and batches entries.
  *
  * <p>This class owns that order, the check of each message's term (§5.1) and the dispatch of
- * events. The other rules are in one class per section: {@link Transitions} and {@link Elections}
- * (§5.2, §5.4.1), {@link Following} and {@link Replication} (§5.3, §5.4.2), {@link Heartbeats} and
- * {@link Reads} (§8, thesis §6.4), {@link Compaction} (§7), {@link Reconfiguration} (thesis §4),
- * {@link Handover} (thesis §3.10). They share one {@link State} and do not depend on this class.
+ * events. The other rules are in separate classes: {@link Transitions} and {@link Elections} (§5.2,
+ * §5.4.1), {@link Following} and {@link Replication} (§5.3, §5.4.2), {@link Heartbeats} and {@link
+ * Reads} (§8, thesis §6.4), {@link Compaction} (§7), {@link Reconfiguration} (thesis §4), {@link
+ * Handover} (thesis §3.10). They share one {@link State} and do not depend on this class.
  *
  * <p>An {@link IllegalStateException} means a bug or a disk that lost synced data, and the node
  * must stop. A peer's message cannot cause one: {@link MessageCheck} rejects wrong messages first.
@@ -180,8 +180,8 @@ public final class Raft {
     }
 
     /**
-     * Starts an election if this node may. Every attempt checks that again, because a snapshot may
-     * have changed the members.
+     * Starts a pre-vote if this node may stand for election. Every attempt checks the permission
+     * again, because a snapshot may have changed the members.
      */
     private void stand(String reason) {
         if (elections.mayStartElection()) {
@@ -219,8 +219,8 @@ public final class Raft {
             }
             return;
         }
-        // §5.1, in every role: a higher term makes this node a follower. A request of a lower term
-        // is answered with the current term.
+        // §5.1, in every role: a higher term makes this node a follower. A message of a lower term
+        // is refused or ignored.
         if (message.term() > state.term()) {
             if (state.role() instanceof Role.Leader) {
                 state.tally.count(Tally.Kind.STEP_DOWN_HIGHER_TERM);
@@ -268,9 +268,9 @@ public final class Raft {
             case Message.AppendEntries append ->
                     state.durability.sendAfterHardState(
                             from, new Message.AppendRejected(term, append.prevLogIndex(), 0, 0));
-            // Do not echo the round: it was counted in the old term. If the sender leads the
-            // current term by now, it would mistake this reply for an answer to a round that it has
-            // not started yet, and serve reads that no quorum confirmed.
+            // Do not echo the heartbeat's round number, because that number belongs to the old
+            // term. The sender may lead the current term by now. It would then count the reply for
+            // a round of the current term, and serve reads that no quorum confirmed.
             case Message.Heartbeat ignored ->
                     state.durability.sendAfterHardState(
                             from,
@@ -342,8 +342,7 @@ public final class Raft {
     // ---- State, for status, traces and tests ----
 
     /**
-     * Returns whether this leader's lease lasts beyond {@code nowNanos}. No other node can be
-     * leader before the lease ends.
+     * Returns whether this leader's lease lasts beyond {@code nowNanos} (thesis §6.4.1).
      *
      * @param nowNanos time on the clock of {@link #step}
      */
@@ -469,9 +468,9 @@ public final class Raft {
     }
 
     /**
-     * Returns how far the log must reach again if this node lost entries that it had acknowledged,
-     * or null if nothing is missing. While entries are missing, the node does not vote and does not
-     * count towards commits.
+     * If this node lost entries that it had acknowledged, returns where its log ended before the
+     * loss. Returns null if nothing is missing. While entries are missing, the node does not vote
+     * and does not count towards commits.
      */
     public @Nullable LogEnd repairTarget() {
         return state.repair.target();
@@ -492,7 +491,7 @@ public final class Raft {
         return state.log.bytesBehind(index);
     }
 
-    /** Returns counts of decisions that leave no other trace, such as refused votes. */
+    /** Returns the counts of refused votes, step-downs and truncated entries. */
     public Tally tally() {
         return state.tally;
     }

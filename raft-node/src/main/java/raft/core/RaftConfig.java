@@ -35,7 +35,8 @@ public record RaftConfig(
      * @param uncommittedBytesMax maximum size of uncommitted entries; further commands are refused
      *     as busy
      * @param readCountMax maximum number of waiting reads; further ones are refused as busy
-     * @param snapshotLogBytes size of applied entries after which a snapshot is taken
+     * @param snapshotLogBytes the node takes a snapshot when it has applied this many bytes of
+     *     entries since the last snapshot
      * @param chunkBytes maximum size of a snapshot chunk in one message
      */
     public record Limits(

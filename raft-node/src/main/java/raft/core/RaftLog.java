@@ -25,11 +25,12 @@ final class RaftLog {
     void append(Entry entry) {
         if (entry.index() != lastIndex() + 1 || entry.term() < lastTerm()) {
             throw new IllegalStateException(
-                    "log must stay contiguous with terms that never fall: last is index "
+                    "log indexes must be consecutive and terms must not decrease: the last entry"
+                            + " has index "
                             + lastIndex()
                             + ", term "
                             + lastTerm()
-                            + "; appended index "
+                            + "; the new entry has index "
                             + entry.index()
                             + ", term "
                             + entry.term());
@@ -101,8 +102,8 @@ final class RaftLog {
         int from = Math.clamp(index - baseIndex, 0, entries.size());
         boolean most = from < entries.size() / 2;
         long bytes = 0;
-        // Add up the shorter side. A follower that has been away for long lacks almost the whole
-        // log.
+        // Add up the entries before or after the index, whichever are fewer. For a follower that is
+        // far behind, almost the whole log comes after the index.
         for (Entry entry :
                 most ? entries.subList(0, from) : entries.subList(from, entries.size())) {
             bytes += entry.sizeBytes();
@@ -149,10 +150,10 @@ final class RaftLog {
     }
 
     /**
-     * Returns the greatest index ≤ {@code index} whose term is ≤ {@code term}. With this, the
-     * search for the last matching entry skips whole terms (§5.3).
+     * Returns the greatest index ≤ {@code index} whose term is ≤ {@code term}. Leader and follower
+     * use this to skip whole terms when they look for their last matching entry (§5.3).
      *
-     * <p>The search stops at the base, because everything up to there is committed and therefore
+     * <p>This method stops at the base, because everything up to there is committed and therefore
      * equal in all logs.
      */
     long lastIndexWithTermAtMost(long index, long term) {
@@ -182,8 +183,8 @@ final class RaftLog {
     }
 
     /**
-     * Returns the index to compact to, so that about {@code keptBytes} of the entries up to {@code
-     * index} stay. It is never below the base.
+     * Returns the index to compact to. Goes back from {@code index} by at most {@code keptBytes} of
+     * entries, and stops at the base.
      */
     long indexBehind(long index, long keptBytes) {
         long at = index;

@@ -4,7 +4,8 @@ import raft.base.Refusal;
 
 /**
  * Linearizable reads (§8, thesis §6.4): decides when a leader or a follower may serve a read from
- * its state machine. Reads share rounds of {@link Heartbeats}, or need none while a lease holds.
+ * its state machine. The leader first confirms that it still leads, with one round of {@link
+ * Heartbeats} for all waiting reads. A lease read skips this round while the lease holds.
  */
 final class Reads {
     private final State state;
@@ -21,8 +22,8 @@ final class Reads {
     }
 
     /**
-     * Handles a client's read. A lease serves it at once; otherwise {@link #serveReads} serves it
-     * later, or it is refused.
+     * Handles a client's read. If {@code lease} is true and this node holds the lease, the read is
+     * served at once. Otherwise the read waits for {@link #serveReads}, or is refused.
      */
     void read(long requestId, boolean lease) {
         int readCountMax = config.limits().readCountMax();

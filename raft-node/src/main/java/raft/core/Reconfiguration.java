@@ -36,7 +36,8 @@ final class Reconfiguration {
             state.refuse(requestId, Refusal.CHANGE_IN_PROGRESS, "Leadership is being handed over.");
         } else if (state.commitIndex() < leader.termStartIndex) {
             // Erratum to thesis §4.1: a leader may not know of a change that an earlier leader left
-            // uncommitted. If it made its own change now, the majorities of the two might not
+            // uncommitted. If it made its own change now, majorities of the two new configurations
+            // might not
             // overlap.
             state.refuse(
                     requestId,
@@ -71,7 +72,7 @@ final class Reconfiguration {
 
     /**
      * Cancels the running promotion if the change removes its learner, and returns whether it did.
-     * Otherwise an operator could not remove a dead learner until the promotion times out.
+     * This lets an operator remove a dead learner without waiting for the promotion to time out.
      */
     private boolean endsCatchUp(Role.Leader leader, Role.CatchUp catchUp, Change change) {
         boolean ends = change.equals(new Change.Remove(catchUp.learner()));
@@ -154,7 +155,7 @@ final class Reconfiguration {
     /**
      * Tells a node that it was removed. A leader sends nothing to removed nodes, so most of them
      * never learn of their removal and keep asking for votes. The leader answers with the entries
-     * up to the removal. Then the node stops asking and can report why.
+     * up to the removal. Then the node stops asking and can report that it was removed.
      */
     void tellRemoved(NodeId from, Message.PreVoteRequest request) {
         long known = request.lastLogIndex();

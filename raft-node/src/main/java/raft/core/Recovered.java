@@ -31,9 +31,9 @@ public record Recovered(
             throw new IllegalArgumentException(
                     "a snapshot up to index "
                             + snapshotIndex
-                            + " does not match a log from "
+                            + " does not match a log that begins after index "
                             + baseIndex
-                            + " to "
+                            + " and ends at index "
                             + (baseIndex + entries.size()));
         }
         acknowledged = acknowledged.max(end(baseIndex, baseTerm, entries));
@@ -70,7 +70,7 @@ public record Recovered(
         return end().compareTo(acknowledged) < 0;
     }
 
-    /** Whether there was nothing at all: this node was never started before, or lost its disk. */
+    /** Whether storage found nothing: this node was never started before, or lost its disk. */
     public boolean isEmpty() {
         return hardState.equals(LogWrite.HardState.INITIAL)
                 && snapshot == null

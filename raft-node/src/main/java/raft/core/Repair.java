@@ -3,16 +3,17 @@ package raft.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the repair of a node that lost entries that it had acknowledged.
+ * Tracks the repair of a node that has lost acknowledged entries.
  *
- * <p>A leader may have counted on those entries. So until the node has them back, it does not vote,
- * does not start an election, and its log does not count towards a commit. It tells the leader with
- * {@link Message.RepairNeeded}, and the leader sends the missing entries or a snapshot.
+ * <p>A leader may have committed those entries because this node acknowledged them. So until the
+ * node has them back, it neither votes nor starts an election, and its log does not count towards a
+ * commit. The node tells the leader with {@link Message.RepairNeeded}, and the leader sends the
+ * missing entries or a snapshot.
  *
- * <p>The node is repaired as soon as its log is at least as up-to-date as the one that it lost
- * (§5.4.1). If the last term is the same, the log holds the same entries again, by log matching
- * (§5.3). If it is a later one, the leader of that term was elected without this node's vote, by a
- * majority that holds every committed entry (§5.4).
+ * <p>The node is repaired as soon as its log is at least as up-to-date as it was before the loss
+ * (§5.4.1). If the log ends in the same term as before, it holds the same entries again, by log
+ * matching (§5.3). If the log ends in a later term, the leader of that term was elected without
+ * this node's vote, by a majority that holds every committed entry (§5.4).
  */
 final class Repair {
     private @Nullable LogEnd target;

@@ -59,7 +59,7 @@ final class Replication {
     /**
      * Commits up to the greatest index that a majority has on disk, but only if that entry is of
      * the current term (§5.4.2). Entries of earlier terms are committed along with a later one
-     * (Figure 8). The leader, too, counts only what is on its own disk.
+     * (Figure 8). The leader's own copy also counts only once it is on disk.
      */
     void advanceCommit(Role.Leader leader) {
         if (state.commitIndex() == log.lastIndex()) {
@@ -103,7 +103,7 @@ final class Replication {
         }
     }
 
-    /** Sends entries at once, in parallel with this node's own fsync (thesis §10.2.1). */
+    /** Sends entries immediately, in parallel with this node's own fsync (thesis §10.2.1). */
     private void sendAppend(NodeId peer, Progress progress, List<Entry> entries) {
         long prevIndex = progress.nextIndex() - 1;
         Invariants.sent(peer, progress, entries.size());

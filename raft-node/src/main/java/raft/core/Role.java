@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
  * {@link Transitions} changes the role.
  */
 abstract sealed class Role {
-    /** A field, because the role is read several times in every step. */
+    /** Stored instead of computed from the class, because every step reads it several times. */
     private final RoleName name;
 
     private Role(RoleName name) {
@@ -69,7 +69,7 @@ abstract sealed class Role {
         /** Waiting reads, oldest first. */
         final ArrayDeque<PendingRead> reads = new ArrayDeque<>();
 
-        /** What the leader knew when the newest read arrived. */
+        /** Commit index and heartbeat round when the newest read arrived. */
         Arrival lastArrival = new Arrival(0, 0);
 
         long uncommittedBytes;
@@ -82,8 +82,8 @@ abstract sealed class Role {
         final ArrayDeque<Round> unconfirmedRounds = new ArrayDeque<>();
 
         /**
-         * No other node can be elected before this time (thesis §6.4.1). In the past if there is no
-         * lease.
+         * No other node can be elected before this time (thesis §6.4.1). Without a lease, this time
+         * has already passed.
          */
         long leaseEndNanos;
 
@@ -128,9 +128,10 @@ abstract sealed class Role {
      * enough.
      *
      * @param from follower that will serve the read; null if this node will
-     * @param requestId the driver's request id, or the follower's token
+     * @param requestId id of the client's request, or the token of the follower's {@link
+     *     Message.ReadIndexRequest}
      * @param round heartbeat round that confirms the read; 0 until a round starts after its arrival
-     * @param arrival what the leader knew when the read arrived, for {@link Invariants}
+     * @param arrival commit index and heartbeat round when the read arrived, for {@link Invariants}
      */
     record PendingRead(
             @Nullable NodeId from, long requestId, long readIndex, long round, Arrival arrival) {

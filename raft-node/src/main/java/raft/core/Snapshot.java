@@ -5,7 +5,7 @@ package raft.core;
  *
  * @param index log index of the last entry that it covers, ≥ 1
  * @param term term of that entry
- * @param sizeBytes size of the file, which is also what other nodes receive
+ * @param sizeBytes size of the file; other nodes receive the file unchanged
  * @param configurationIndex log index of the entry that set {@code configuration}
  * @param configuration the members as of {@code index}
  */
@@ -17,8 +17,8 @@ public record Snapshot(
         Configuration configuration) {
 
     /**
-     * Returns whether this snapshot ends with the given entry. Two such snapshots hold the same
-     * state, but their files may differ between nodes.
+     * Returns whether this snapshot ends with the given entry. Two snapshots that end with the same
+     * entry hold the same state, but their files may differ between nodes.
      */
     public boolean isOf(long otherIndex, long otherTerm) {
         return index == otherIndex && term == otherTerm;

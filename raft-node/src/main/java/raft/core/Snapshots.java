@@ -23,8 +23,8 @@ final class Snapshots {
     private long appliedBytes;
 
     /**
-     * Operators' requests that the next snapshot will answer. {@link #capturingFor} holds those
-     * that the snapshot being taken will answer.
+     * Ids of operators' snapshot requests that wait for the next snapshot. When that snapshot
+     * begins, they move to {@link #capturingFor}.
      */
     private List<Long> requests = new ArrayList<>();
 
@@ -85,8 +85,8 @@ final class Snapshots {
     }
 
     /**
-     * Removes and returns all snapshots except the newest and those that are being sent to
-     * followers.
+     * Forgets all snapshots except the newest and those that are being sent to followers. Returns
+     * the indexes of the forgotten snapshots.
      */
     List<Long> unneeded(Iterable<Progress> followers) {
         if (onDisk.size() < 2) {
@@ -127,7 +127,10 @@ final class Snapshots {
         return capturingIndex != 0;
     }
 
-    /** Returns whether enough was applied for a snapshot, or one is being taken already. */
+    /**
+     * Returns whether a snapshot is being taken, or the applied entries are large enough to trigger
+     * one.
+     */
     boolean isOverdue(long snapshotLogBytes) {
         return isCapturing() || appliedBytes >= snapshotLogBytes;
     }

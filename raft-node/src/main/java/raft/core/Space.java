@@ -8,9 +8,10 @@ import raft.base.Bytes;
  * Whether there is room for more data: on this node's disk, on the disks of a majority, in the
  * state machine, and in memory for the log.
  *
- * <p>Only commands that need room are refused. The space that is left on a full disk is reserved
- * for terms, votes, deletes and membership changes. So a full cluster keeps its leader, serves
- * reads and can free space: after deletes, a snapshot allows it to remove old log segments.
+ * <p>If a disk or the state machine is full, only commands that need room are refused. The space
+ * that is left on a full disk is reserved for terms, votes, deletes and membership changes. So a
+ * full cluster keeps its leader, serves reads and can free space: after deletes, a node takes a
+ * snapshot and removes old log segments.
  */
 final class Space {
     /**
@@ -26,7 +27,7 @@ final class Space {
     private final RaftLog log;
     private final Snapshots snapshots;
 
-    /** The driver reported a full disk. */
+    /** The last {@link Event.DiskFull} said that the disk is full. */
     private boolean diskIsFull;
 
     /** The last snapshot did not fit on the disk. */
@@ -71,8 +72,8 @@ final class Space {
     }
 
     /**
-     * Returns whether a majority has space. Nodes that do not answer count as full, but only if
-     * some disk is known to be full.
+     * Returns whether a majority has space. This is always true if no disk is known to be full.
+     * Otherwise, nodes that do not answer count as full.
      */
     private boolean majorityHasSpace(State state, Role.Leader leader) {
         boolean anyFull =

@@ -42,8 +42,8 @@ final class State {
     private long leaderHeardNanos;
 
     /**
-     * A transfer whose leader has stepped down. {@link Handover} answers the request once this node
-     * knows the next leader.
+     * A leadership transfer that was still running when this node stepped down. {@link Handover}
+     * answers the transfer request once this node knows the next leader, or after a timeout.
      */
     Role.@Nullable Transfer openTransfer;
 
@@ -130,7 +130,7 @@ final class State {
     /**
      * When this node last heard from a leader. A new term does not reset the time, because the old
      * leader may not know of the new term yet. A restarted node has forgotten the time and assumes
-     * that it heard from a leader just before.
+     * that it heard from a leader at the moment of the restart.
      */
     long leaderHeardNanos() {
         return leaderHeardNanos;
@@ -202,7 +202,7 @@ final class State {
         commitIndex = Math.max(commitIndex, index);
     }
 
-    /** Ends the repair once enough of the log is on the disk. */
+    /** Ends a running {@link Repair} once the durable log is as up-to-date as before the loss. */
     void continueRepair() {
         if (repair.isRunning()) {
             long index = durability.durableIndex();
@@ -211,8 +211,8 @@ final class State {
     }
 
     /**
-     * Acknowledges to the leader that the logs agree up to {@code index}, once that is durable.
-     * During a repair, reports the missing entries instead.
+     * Acknowledges to the leader that the logs agree up to {@code index}, once these entries are
+     * durable. During a repair, reports the missing entries instead.
      */
     void acknowledge(NodeId leader, long index) {
         durability.sendAfterLog(

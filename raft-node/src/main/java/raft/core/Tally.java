@@ -4,16 +4,16 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Counts decisions that leave no other trace, since this node started. The algorithm never reads
- * the counts.
+ * Counts refused votes, step-downs and truncated entries since this node started. The algorithm
+ * never reads the counts.
  */
 public final class Tally {
     public enum Kind {
         /** Refused a vote because a leader is alive (thesis §4.2.3). */
         VOTE_REFUSED_LEADER_ALIVE,
         /**
-         * Refused a vote because this node must not vote now: it is not a member yet, it lost
-         * entries, or a leader's lease may depend on it.
+         * Refused a vote because this node must not vote now. The node is not a member yet, or it
+         * lost entries, or the old leader's lease may still be valid.
          */
         VOTE_REFUSED_NO_VOTE,
         /** Refused a vote because the candidate's term is too old (§5.1). */
@@ -34,7 +34,7 @@ public final class Tally {
         STEP_DOWN_DISK_FULL,
         /** A leader was removed (thesis §4.2.2). */
         STEP_DOWN_REMOVED,
-        /** Log entries that were replaced by a leader's (§5.3). */
+        /** Entries that this node removed because they conflicted with the leader's log (§5.3). */
         TRUNCATED_ENTRIES
     }
 

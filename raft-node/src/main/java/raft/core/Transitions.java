@@ -7,9 +7,9 @@ import raft.base.Refusal;
 import raft.core.Effect.RoleName;
 
 /**
- * The role transitions of Figure 4, plus those of pre-vote (thesis §9.6). Only this class changes
- * the role. Each transition reports its reason, does what the new role requires and answers the
- * requests that the old role left open.
+ * The role transitions of Figure 4 in the Raft paper, plus those of pre-vote (thesis §9.6). Only
+ * this class changes the role. Each transition reports its reason, does what the new role requires
+ * and answers the requests that the old role left open.
  *
  * <p>Other classes decide when a transition is due.
  */
@@ -55,8 +55,8 @@ final class Transitions {
     }
 
     /**
-     * Asks the other voters for pre-votes. If this node was removed, the leader answers with the
-     * entry that removed it.
+     * Asks the other voters for pre-votes. If this node was removed from the cluster, the leader
+     * may answer with the log entries up to the removal.
      */
     void askForPreVotes() {
         long prospectiveTerm = state.term() + 1;
@@ -75,8 +75,8 @@ final class Transitions {
         state.saveHardState(state.term() + 1, config.self());
         setRole(new Role.Candidate(), reason);
         electionTimer.draw(state.nowNanos());
-        // A vote request implies that this node has voted for itself, so it waits until that vote
-        // is durable.
+        // A vote request implies that this node has voted for itself, so the request is held back
+        // until that vote is durable.
         for (NodeId peer : state.otherVoters()) {
             durability.sendAfterHardState(
                     peer,
@@ -100,9 +100,9 @@ final class Transitions {
         switch (state.role()) {
             case Role.Leader ignored ->
                     throw new IllegalStateException(
-                            "election safety (§5.2): the leader of term "
+                            "election safety (§5.2): this node leads term "
                                     + state.term()
-                                    + " follows "
+                                    + ", but so does "
                                     + from);
             case Role.Follower follower when follower.leader != null -> {}
             case Role.Follower ignored -> becomeFollower(state.term(), from, "heard of the leader");
@@ -131,7 +131,8 @@ final class Transitions {
 
     /**
      * Answers the open requests of a leader that stepped down. Commands in its log may still be
-     * committed by the successor, so their result is unknown. Reads and promotions are refused.
+     * committed by the successor, so their result is unknown. Reads are refused, and so is a
+     * request to promote a learner.
      */
     private void abandon(Role.Leader deposed, @Nullable NodeId successor) {
         for (Role.PendingCommand command : deposed.commands.values()) {
@@ -149,7 +150,8 @@ final class Transitions {
             state.emit(new Effect.Refuse(requestId, Refusal.NOT_LEADER, successor));
         }
         if (deposed.transfer != null) {
-            // The successor needs time to win its election and to make itself heard.
+            // Keep the request for a leadership transfer open: the successor needs time to win its
+            // election and to contact this node.
             state.openTransfer =
                     deposed.transfer.until(state.nowNanos() + config.electionTimeoutNanos());
         }

@@ -18,8 +18,8 @@ public sealed interface Applied {
     record Rejected(Refusal reason, String message) implements Applied {}
 
     /**
-     * A duplicate of a write whose answer the client has confirmed. That answer is no longer
-     * stored, so the store cannot say whether the write succeeded.
+     * A duplicate of an old write. The client has confirmed that it no longer needs the answer. The
+     * store has dropped that answer, so it cannot say whether the write succeeded.
      */
     record Forgotten() implements Applied {}
 

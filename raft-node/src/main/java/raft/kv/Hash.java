@@ -20,8 +20,8 @@ final class Hash {
     }
 
     /**
-     * Hashes eight bytes at a time. The length goes in first, so that ("ab", "c") and ("a", "bc")
-     * differ.
+     * Hashes eight bytes at a time. The length goes in first, so that hashing "ab" and then "c"
+     * gives a different result than hashing "a" and then "bc".
      */
     static long mix(long seed, Bytes bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes.unsafeArray()).order(ByteOrder.LITTLE_ENDIAN);

@@ -19,14 +19,22 @@ import java.util.function.Consumer;
  * A copy of the whole state at one log index. The thread that owns the store creates it quickly,
  * and any other thread can encode it.
  *
- * <p>Layout, integers big-endian: u16 format, u64 last index, u64 state hash; u32 count and for
- * each key, in order: u8 kind, u16 length and key, fields by kind; u32 count and for each session,
- * least recently used first: u64 id, u64 log index of the last use, u64 lowest unconfirmed sequence
- * number, u32 count and for each answer: u64 sequence number, then either u8 0 and the result as on
- * the wire, or u8 1 and the reason and message of a refusal.
+ * <p>The encoding has this layout. Integers are big-endian.
+ *
+ * <pre>
+ * u16 format, u64 last index, u64 state hash
+ * u32 number of keys; for each key, in order:
+ *     u8 kind, u16 key length, key, fields that depend on the kind
+ * u32 number of sessions; for each session, least recently used first:
+ *     u64 id, u64 log index of the last use, u64 lowest unconfirmed sequence number
+ *     u32 number of answers; for each answer:
+ *         u64 sequence number
+ *         either u8 0, u32 length, result as encoded for clients
+ *         or     u8 1, u8 reason of the refusal, u32 length, message
+ * </pre>
  *
  * <p>Equal states give equal bytes. The bytes have no checksum, so the storage must protect them.
- * {@link KeyValueStore#restore} only compares the content with the state hash.
+ * {@link KeyValueStore#restore} does check the decoded state against the state hash.
  */
 public final class Image {
     private static final int FORMAT = 1;
@@ -48,9 +56,9 @@ public final class Image {
     private final List<Sessions.Session> sessions;
 
     /**
-     * Creates an image from copies.
+     * Creates an image from copies of the store's items and sessions.
      *
-     * @param sessions copies, least recently used first
+     * @param sessions least recently used first
      */
     Image(long lastIndex, long stateHash, List<Held> items, List<Sessions.Session> sessions) {
         this.lastIndex = lastIndex;
@@ -77,8 +85,8 @@ public final class Image {
     }
 
     /**
-     * Writes the encoded state in pieces, the same ones on every call. {@link
-     * KeyValueStore#restore} reads them.
+     * Passes the encoded state to {@code sink} in pieces. Every call produces the same bytes.
+     * {@link KeyValueStore#restore} reads them.
      *
      * @param sink must not keep a piece, because the buffer is reused
      */
@@ -92,7 +100,7 @@ public final class Image {
         out.flush();
     }
 
-    /** Returns the whole encoded state as a copy in memory, at most 2 GiB. */
+    /** Returns the whole encoded state in memory. Fails if it needs 2 GiB or more. */
     public Bytes bytes() {
         long[] sizeBytes = {0};
         writeTo(piece -> sizeBytes[0] += piece.remaining());
@@ -218,7 +226,9 @@ public final class Image {
         }
     }
 
-    /** Refuses truncated input, and never allocates more than the remaining bytes justify. */
+    /**
+     * Refuses truncated input. Checks each length against the remaining bytes before allocating.
+     */
     private static final class Reader {
         private final DataInputStream in;
         private final long sizeBytes;
@@ -260,7 +270,7 @@ public final class Image {
             int count = need(Integer.BYTES).readInt();
             if (count < 0 || count > leftBytes / bytesMin) {
                 throw new UnreadableSnapshotException(
-                        "the snapshot has no room for "
+                        "the snapshot is too short to hold "
                                 + Integer.toUnsignedString(count)
                                 + " items at byte "
                                 + position());
@@ -292,7 +302,7 @@ public final class Image {
                 }
             }
             throw new UnreadableSnapshotException(
-                    "the snapshot has an item of kind " + code + " at byte " + position());
+                    "the snapshot has an item of unknown kind " + code + " at byte " + position());
         }
 
         private Item item(Item.Kind kind) throws IOException, UnreadableSnapshotException {

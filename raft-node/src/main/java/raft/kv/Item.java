@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What a key holds. Owned by the {@link KeyValueStore}, which changes collections in place; use
- * {@link #copy} to keep one.
+ * What a key holds. The {@link KeyValueStore} owns all items and changes collections in place. Use
+ * {@link #copy} to keep an item's current content.
  */
 sealed interface Item {
     /** The type of an item. Snapshots contain the codes: never change one. */
@@ -38,7 +38,7 @@ sealed interface Item {
 
     Kind kind();
 
-    /** Returns a fingerprint that depends only on the content, not on its history. */
+    /** Returns a fingerprint that depends only on the content, not on how it was built. */
     long contentHash();
 
     /** Returns a copy that later changes of this item do not affect. */
@@ -128,7 +128,10 @@ sealed interface Item {
             this.kind = kind;
         }
 
-        /** Returns whether the collection stays within {@link Limits#COLLECTION_BYTES_MAX}. */
+        /**
+         * Returns whether the element can be added without exceeding {@link
+         * Limits#COLLECTION_BYTES_MAX}.
+         */
         boolean hasRoomFor(Bytes element) {
             return sizeBytes + bytes(element) <= Limits.COLLECTION_BYTES_MAX;
         }

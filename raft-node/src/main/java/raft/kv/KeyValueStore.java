@@ -132,8 +132,9 @@ public final class KeyValueStore {
 
     /**
      * Returns the approximate memory use of the state. It depends only on the state. The store
-     * never acts on it, so nodes with different memory limits stay equal. Instead, a leader whose
-     * state is too large refuses requests that would make it larger ({@link #isGrownBy}).
+     * itself enforces no memory limit, because nodes with different limits would diverge. Instead,
+     * a leader whose store is too large refuses requests that would make the store larger ({@link
+     * #isGrownBy}).
      */
     public long sizeBytes() {
         return itemsBytes + sessions.sizeBytes();
@@ -141,7 +142,8 @@ public final class KeyValueStore {
 
     /**
      * Returns whether a request may make the state larger. Opening a session does not count: the
-     * number of sessions is limited, and a client needs a session to delete something safely.
+     * number of sessions is limited, and clients need sessions to retry the deletes that free
+     * space.
      */
     public static boolean isGrownBy(Request request) {
         return switch (request) {
@@ -161,8 +163,9 @@ public final class KeyValueStore {
     }
 
     /**
-     * Returns how many duplicates were answered from sessions since this object was created, not
-     * counting rejections. Not part of the state.
+     * Returns how many repeated writes got the answer that their session had stored. Rejections do
+     * not count. The count starts when this object is created and is not part of the replicated
+     * state.
      */
     public long duplicateCount() {
         return duplicateCount;
@@ -171,8 +174,8 @@ public final class KeyValueStore {
     // ---- snapshots
 
     /**
-     * Returns a copy of the current state. This copies only a reference per key and element; any
-     * thread can then encode it with {@link Image#bytes}.
+     * Returns a copy of the current state. It copies references, not the bytes of keys and values.
+     * Any thread can then encode the copy with {@link Image#bytes}.
      */
     public Image image() {
         List<Image.Held> held = new ArrayList<>(items.size());
@@ -219,8 +222,8 @@ public final class KeyValueStore {
     }
 
     /**
-     * Replaces the whole state by that of another store, which must not be used afterwards. So
-     * another thread can restore a snapshot, and this call only swaps references.
+     * Replaces the whole state by that of another store, which must not be used afterwards. This
+     * call only swaps references, so the slow {@link #restore} can run on another thread first.
      */
     public void takeOver(KeyValueStore restored) {
         items = restored.items;
@@ -399,8 +402,8 @@ public final class KeyValueStore {
     }
 
     /**
-     * Acquires a lock. The token is the entry's index. So it is greater than all earlier tokens of
-     * any lock, even after a release, a delete or a restored snapshot.
+     * Acquires a lock. The fencing token is the log entry's index. So the token is greater than all
+     * earlier tokens of any lock, even after a release, a delete or a restored snapshot.
      */
     private Result acquire(Bytes key, Bytes owner, long index) throws Rejection {
         Item.Lock held = lock(key);
@@ -464,7 +467,7 @@ public final class KeyValueStore {
 
     private void set(Bytes key, Item item) {
         Item replaced = items.put(key, item);
-        // A sum does not depend on the order in which the items were written.
+        // The hash is a sum, so it does not depend on the order in which the items were written.
         itemsHash += hash(key, item) - (replaced == null ? 0 : hash(key, replaced));
         itemsBytes += bytes(key, item) - (replaced == null ? 0 : bytes(key, replaced));
     }

@@ -27,8 +27,8 @@ final class Sessions {
     static final long ANSWER_BYTES_MAX = 64L << 20;
 
     /**
-     * A session with this many bytes of answers refuses new writes until the client confirms some
-     * answers.
+     * A session with this many bytes of answers refuses new writes until the client confirms that
+     * it has received some of these answers.
      */
     static final long ANSWER_BYTES_PER_SESSION_MAX = 16L << 20;
 

@@ -25,7 +25,8 @@ final class Certificates {
     }
 
     /**
-     * Reads and checks the files, and checks that the certificate names {@code self}.
+     * Reads and validates the certificate, key and authorities. The certificate must name {@code
+     * self}.
      *
      * @throws IOException if {@link Credentials#load} fails, or the certificate does not name
      *     {@code self}
@@ -53,8 +54,8 @@ final class Certificates {
     }
 
     /**
-     * Reads the files without checking the certificate. If it is invalid, the other side rejects it
-     * in the handshake.
+     * Like {@link #load}, but does not validate the certificate. The other side rejects an invalid
+     * certificate in the handshake.
      */
     static Certificates unchecked(NodeConfig.Tls settings) throws IOException {
         return new Certificates(
@@ -96,7 +97,7 @@ final class Certificates {
         return Credentials.isFor(session, node.name());
     }
 
-    /** Returns one clause that says what is wrong with the other side. */
+    /** Returns why TLS with the other side failed, for example "its certificate has expired". */
     static String explain(SSLException e) {
         return Credentials.explain(e);
     }

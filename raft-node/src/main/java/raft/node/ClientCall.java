@@ -14,7 +14,8 @@ public abstract non-sealed class ClientCall implements Input {
     long takenNanos;
 
     /**
-     * When the request's entry was handed to the disk; 0 before. Only {@link Stopwatch} uses it.
+     * When the request's entry was handed to the disk, or 0 until then. Only {@link Stopwatch} uses
+     * this.
      */
     long handedNanos;
 

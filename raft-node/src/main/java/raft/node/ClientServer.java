@@ -47,7 +47,7 @@ import javax.net.ssl.SSLException;
  *
  * <p>Large requests and answers that are partly transferred share a limited amount of memory. If
  * there is none left, a client waits for it, and clients that hold memory without making progress
- * are closed. Small requests and answers never wait.
+ * are closed. This limit does not apply to small requests and answers.
  */
 final class ClientServer implements Closeable {
     static final int OUTSTANDING_PER_CONNECTION_MAX = 1024;
@@ -63,7 +63,7 @@ final class ClientServer implements Closeable {
     /** How long a client may stall in the middle of a request or an answer. */
     private static final int STALL_MILLIS_MAX = 30_000;
 
-    /** A shorter limit for stalling, if other clients wait for the memory that this one holds. */
+    /** How long a client may stall if it holds memory for which others wait. */
     private static final int STALL_MILLIS_MAX_IF_OTHERS_WAIT = 300;
 
     /** How long a client may hold memory for which others wait, even if it makes progress. */
@@ -84,7 +84,7 @@ final class ClientServer implements Closeable {
     private final Timings timings;
     private final Log log;
 
-    /** Answers from the event loop; guarded by this lock. */
+    /** Guards the outbox, which holds the answers from the event loop. */
     private final Object outboxLock = new Object();
 
     private List<NodeCore.Answered> outbox = new ArrayList<>();
@@ -157,8 +157,8 @@ final class ClientServer implements Closeable {
         private boolean closeWhenSent;
 
         /**
-         * Everything was sent. Incoming bytes are discarded until the client closes the connection,
-         * because closing it earlier could destroy the last answer.
+         * Everything was sent. Incoming bytes are discarded until the client closes the connection.
+         * If the server closed first, a TCP reset could destroy the last answer.
          */
         private boolean draining;
 
@@ -202,7 +202,7 @@ final class ClientServer implements Closeable {
      * Registers the listener; {@link #run} does the work.
      *
      * @param outstandingBytesMax maximum size of all unanswered requests. Partly transferred
-     *     requests and answers may use the same amount again
+     *     requests and answers have a separate limit of the same size
      */
     ClientServer(
             ServerSocketChannel listener,
@@ -253,7 +253,7 @@ final class ClientServer implements Closeable {
         refusing = true;
     }
 
-    /** Sends the available answers, as far as the sockets take them, and ends the thread. */
+    /** Asks the server's thread to end. It first sends as many answers as the sockets take. */
     void stop() {
         synchronized (outboxLock) {
             stopping = true;
@@ -388,7 +388,8 @@ final class ClientServer implements Closeable {
                 }
                 return;
             }
-            // Read only once per round and client, so that no client starves the others.
+            // Read from the socket only once per round, so that no client starves the others. The
+            // loop repeats only for bytes that TLS has buffered.
             do {
                 if (!reserveFrame(connection)) {
                     return;
@@ -518,7 +519,7 @@ final class ClientServer implements Closeable {
 
     private void waitForMemory(Connection connection) {
         waiting.add(connection);
-        // {@link #write} then tells the selector to ignore this client's bytes.
+        // write() then tells the selector to stop reading from this client.
         dirty.add(connection);
     }
 

@@ -16,7 +16,7 @@ final class EventLoop implements Runnable {
         this.fatal = fatal;
     }
 
-    /** Runs one turn after the other until the node stops. */
+    /** Passes the waiting inputs to {@link NodeCore#turn}, in a loop, until the node stops. */
     @Override
     public void run() {
         List<Input> inputs = List.of();

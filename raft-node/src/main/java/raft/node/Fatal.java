@@ -10,8 +10,8 @@ public interface Fatal {
     int DISK = 74;
 
     /**
-     * Ends the process at once, without shutdown hooks, which would use the broken parts. Returns
-     * only in tests.
+     * Ends the process at once. Shutdown hooks do not run, because they would use the failed disk
+     * or the corrupt state. Returns only in tests.
      *
      * @param status {@link #BUG} or {@link #DISK}
      */

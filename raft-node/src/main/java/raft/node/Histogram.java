@@ -3,9 +3,9 @@ package raft.node;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts values in buckets whose width grows with the value, 8 per power of two. So a percentile is
- * at most an eighth too high. A histogram takes 4 KB, and recording a value a few nanoseconds. Any
- * thread may record or read; a reader may miss the newest values.
+ * Counts values in buckets whose width grows with the value. There are 8 buckets for each power of
+ * two, so a percentile is at most an eighth too high. A histogram takes 4 KB. Recording a value
+ * takes a few nanoseconds. Any thread may record or read; a reader may miss the newest values.
  */
 final class Histogram {
     private static final int SUB_BITS = 3;

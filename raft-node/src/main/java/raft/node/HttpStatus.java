@@ -36,7 +36,7 @@ final class HttpStatus {
     private static final String JSON_LINES = "application/x-ndjson";
     private static final String PLAIN = "text/plain; charset=utf-8";
 
-    /** Maximum number of simultaneous requests, because answers are built in memory. */
+    /** Maximum number of simultaneous requests. It limits the memory that answers use. */
     private static final int CONCURRENT_MAX = 16;
 
     private final HttpServer server;
@@ -78,7 +78,8 @@ final class HttpStatus {
     HttpStatus(InetSocketAddress address, @Nullable Certificates certificates, Source source)
             throws IOException {
         this.source = source;
-        // These timeouts keep slow clients from blocking connections. The JDK reads them only once.
+        // These timeouts disconnect slow clients. Set them first: the JDK reads them only when it
+        // creates its first HTTP server.
         System.setProperty("sun.net.httpserver.maxReqTime", "10");
         System.setProperty("sun.net.httpserver.maxRspTime", "10");
         server =

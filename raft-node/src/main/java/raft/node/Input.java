@@ -21,7 +21,7 @@ public sealed interface Input
      * A snapshot has arrived from the leader and is durable. The algorithm decides whether to use
      * it.
      *
-     * @param state the state in the snapshot, ready to replace the loop's store
+     * @param state the state in the snapshot, ready to replace the node's current store
      */
     record SnapshotLoaded(Snapshot snapshot, KeyValueStore state) implements Input {
         @Override
@@ -30,7 +30,7 @@ public sealed interface Input
         }
     }
 
-    /** Asks for a consistent status, taken between two steps. */
+    /** Asks for a consistent status, taken between two steps of the algorithm. */
     record StatusQuery(CompletableFuture<Status> answer) implements Input {}
 
     /** Asks for at most {@code countMax} entries, starting at {@code fromIndex}. */

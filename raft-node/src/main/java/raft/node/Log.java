@@ -73,7 +73,7 @@ public final class Log {
                 out.write(line.getBytes(StandardCharsets.UTF_8));
                 out.flush();
             } catch (IOException e) {
-                // The error cannot be reported anywhere, and the node works without its log.
+                // The error cannot be reported anywhere, and the node can run without logging.
             }
         }
     }

@@ -12,9 +12,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Makes Raft's log writes durable. Waiting writes share one fsync, up to about 4 MiB. Writes that
- * arrive during the fsync form the next group (group commit). {@link StorageThread} runs this in
- * production, and the simulator in virtual time.
+ * Makes Raft's log writes durable. It combines waiting writes into a group of up to about 4 MiB,
+ * and syncs the group with one fsync. Writes that arrive during the fsync form the next group
+ * (group commit). In production, {@link StorageThread} runs this class. The simulator runs it in
+ * virtual time.
  */
 public final class LogWriter {
     private static final int GROUP_BYTES_MAX = 4 << 20;
@@ -31,7 +32,10 @@ public final class LogWriter {
         /** All writes up to the {@link Effect.Persist} with this ticket are durable. */
         void persisted(long ticket);
 
-        /** The log has grown, so its mark should become durable soon, see {@link Wal#syncMark}. */
+        /**
+         * The log has grown. Call {@link Wal#syncMark} soon, to record on disk how far the log is
+         * durable.
+         */
         void written();
 
         /** The next segment should be prepared, see {@link Wal#prepareSpare}. */
@@ -53,7 +57,7 @@ public final class LogWriter {
         return begun;
     }
 
-    /** Returns whether writes wait for a later group. */
+    /** Returns whether any queued write is not in a group yet. */
     public boolean isWaiting() {
         return !waiting.isEmpty();
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A queue from many threads to one, which takes all waiting items at once. So a slow receiver gets
- * larger batches instead of more wake-ups.
+ * A queue with many sending threads and one receiving thread. The receiver takes all waiting items
+ * at once. So a slow receiver gets larger batches instead of more wake-ups.
  */
 final class Mailbox<T> {
     private final ReentrantLock lock = new ReentrantLock();

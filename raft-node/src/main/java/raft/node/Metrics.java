@@ -101,7 +101,11 @@ final class Metrics {
         }
         progress(status, "lag_entries", "Entries that the peer lacks.", Progress::lagEntries);
         progress(status, "lag_bytes", "Log bytes that the peer lacks.", Progress::lagBytes);
-        progress(status, "match_index", "Last entry known to match.", Progress::matchIndex);
+        progress(
+                status,
+                "match_index",
+                "Last entry the peer is known to have.",
+                Progress::matchIndex);
         progress(status, "inflight", "Messages not acknowledged.", Progress::inflight);
         progress(status, "inflight_bytes", "Bytes not acknowledged.", Progress::inflightBytes);
         Status.Snapshot snapshot = status.snapshot();

@@ -63,7 +63,7 @@ public final class Node implements Closeable {
 
     /**
      * Maximum total size of the requests that wait for replication. They must still fit into the
-     * current segment when the node notices a full disk ({@link Wal#spareWanted}).
+     * current log segment when the node notices a full disk ({@link Wal#spareWanted}).
      */
     private static final long PENDING_BYTES_MAX = Wal.DEFAULT_SEGMENT_BYTES / 4 * 3;
 
@@ -71,9 +71,9 @@ public final class Node implements Closeable {
     private static final long SNAPSHOT_LOG_BYTES_MAX = 64 << 20;
 
     /**
-     * The store may use 1/4 of the heap; the divisors below work the same way. The rest leaves room
-     * for a second store, which exists while a snapshot from the leader is loaded. It also leaves
-     * room for the log, which may grow to four times the size that triggers a snapshot.
+     * Each {@code HEAP_SHARE} is a divisor: the store may use 1/4 of the heap. This leaves room for
+     * a second store, which exists while a snapshot from the leader is loaded. It also leaves room
+     * for the log, which may grow to four times the size that triggers a snapshot.
      */
     private static final int STORE_HEAP_SHARE = 4;
 
@@ -110,7 +110,7 @@ public final class Node implements Closeable {
     private final Thread clientThread;
     private boolean closed;
 
-    /** Whether this node is a member. Written by the event loop once it runs. */
+    /** Whether this node is a member. After startup, only the event loop writes this field. */
     private volatile Status.Standing standing = Status.Standing.WAITING;
 
     /**
@@ -151,8 +151,8 @@ public final class Node implements Closeable {
             log.warn(
                     "this node's certificate does not name "
                             + Certificates.ANY_NODE
-                            + ": nodes that do not know yet that this node is a member will refuse"
-                            + " it");
+                            + ", so other nodes will refuse connections from this node until they"
+                            + " know that it is a member");
         }
         this.traceFile = openTrace(config.trace(), opened);
         this.trace = new Trace(config.nodeId().name(), clock, traceFile, log);
@@ -258,9 +258,9 @@ public final class Node implements Closeable {
                         + wal.recovered().entries().size()
                         + " entries after index "
                         + wal.recovered().baseIndex()
-                        + " and term "
+                        + "; current term "
                         + wal.recovered().hardState().term()
-                        + " from "
+                        + ", data directory "
                         + config.dataDir());
         this.markThread = Threads.start("mark", mark);
         this.diskThreads =
@@ -443,8 +443,8 @@ public final class Node implements Closeable {
     }
 
     /**
-     * Starts a thread that the node cannot work without. If it fails, the process ends; otherwise
-     * the node would only look alive.
+     * Starts a thread that the node cannot work without. If the thread fails, the process ends, so
+     * that a broken node does not look alive.
      */
     private static Thread vital(String name, Runnable work, Fatal fatal) {
         return Threads.start(

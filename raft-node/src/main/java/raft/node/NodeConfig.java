@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * @param peerListen where this node listens for other nodes
  * @param httpListen where status and health are served; null to disable HTTP
  * @param tls null to disable TLS everywhere
- * @param trace file to which every transition is written; null for none
+ * @param trace file for Raft events, such as votes, role changes and commits; null for none
  * @param leaseDriftPercent maximum difference in clock speed that lease reads tolerate; -1 to
  *     disable leases
  * @param snapshotLogMebibytes size of new log entries that triggers a snapshot; {@link #BY_HEAP}
@@ -75,10 +75,10 @@ public record NodeConfig(
     /**
      * Limits for clients.
      *
-     * @param clientConnectionCountMax maximum number of connections; a further one replaces an idle
-     *     one
-     * @param clientIdleMillis how long a client without pending requests may be silent before it is
-     *     closed; 0 for no limit
+     * @param clientConnectionCountMax maximum number of connections; at this limit, a new
+     *     connection replaces an idle one
+     * @param clientIdleMillis how long a client without pending requests may be silent before the
+     *     node disconnects it; 0 for no limit
      * @param handshakeMillis how long a client may take for the handshake
      * @param storeMebibytes memory for keys and values; {@link #BY_HEAP} for a quarter of the heap
      */
@@ -195,9 +195,9 @@ public record NodeConfig(
         peerListen = peerListen == null ? members.get(self) : peerListen;
         if (peerListen == null) {
             throw new BadSettingException(
-                    "RAFT_MEMBERS does not name this node, "
+                    "RAFT_MEMBERS does not name this node ("
                             + self
-                            + ": "
+                            + "), only "
                             + members.keySet()
                             + "; if this node will join the cluster later, set RAFT_PEER_LISTEN");
         }

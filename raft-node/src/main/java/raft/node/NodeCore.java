@@ -34,10 +34,10 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a node does, without threads, sockets and disks: the Raft algorithm, the state machine, and
- * the clients' requests that wait for them. In each turn, it passes all waiting inputs to Raft in
- * one step, and executes the resulting effects in order. {@link EventLoop} runs it in production,
- * and the simulator runs the same code in virtual time.
+ * The logic of a node, without threads, sockets or disks. It holds the Raft algorithm, the state
+ * machine and the unanswered client requests. In each turn, this class passes all waiting inputs to
+ * Raft in one step, and executes the resulting effects in order. {@link EventLoop} runs it in
+ * production, and the simulator runs the same code in virtual time.
  *
  * <p>Because a turn takes everything at once, batches grow with the load. The writes of a turn
  * share one fsync, its entries go to each follower together, and its answers wake the client thread
@@ -67,10 +67,10 @@ public final class NodeCore {
 
     private boolean stopped;
 
-    /** How far the log must be repaired, as last logged; null if no entries are missing. */
+    /** Where the Raft log ended before it lost entries; null if no entries are missing. */
     private @Nullable LogEnd repairTarget;
 
-    /** What was last logged as full; null if there was enough space. */
+    /** The last reported shortage, such as "the disk is full"; null if there was enough space. */
     private @Nullable String loggedLacking;
 
     private long nextSpaceLineNanos = Long.MIN_VALUE;
@@ -118,7 +118,7 @@ public final class NodeCore {
 
         void answer(List<Answered> answers);
 
-        /** Builds a status from the loop's data and that of other threads. */
+        /** Builds the node's status from these arguments and from the data of other threads. */
         Status describe(Raft raft, KeyValueStore store, int pending, List<Status.Change> changes);
     }
 
@@ -269,7 +269,7 @@ public final class NodeCore {
                             + raft.lastTerm()
                             + ", but had reached "
                             + target
-                            + "; it does not vote until a leader has sent them again");
+                            + "; it does not vote until a leader has sent the entries again");
         } else if (target == null && repairTarget != null) {
             log.info("repaired: the log reaches " + repairTarget + " again; this node votes again");
         }
@@ -289,7 +289,7 @@ public final class NodeCore {
             if (lacking == null) {
                 log.info("there is space again");
             } else {
-                log.warn("no space: " + lacking + "; only reads and deletes are accepted");
+                log.warn("no space: " + lacking + "; writes that add data are refused");
             }
         }
     }
@@ -360,7 +360,8 @@ public final class NodeCore {
             case Request.Admin.TakeSnapshot() -> new Event.TakeSnapshot(requestId);
             case Request.Admin.StartElection() -> new Event.StartElection(requestId);
             case Request.Admin.ReadConfiguration() ->
-                    throw new IllegalStateException("the algorithm is not asked for its members");
+                    throw new IllegalStateException(
+                            "ReadConfiguration must be answered without an event");
         };
     }
 
@@ -467,7 +468,10 @@ public final class NodeCore {
         }
         if (raft.appliedIndex() < readIndex) {
             throw new IllegalStateException(
-                    "read at " + readIndex + " served at " + raft.appliedIndex());
+                    "a read needs index "
+                            + readIndex
+                            + ", but the applied index is "
+                            + raft.appliedIndex());
         }
         serve(requestId, read);
     }

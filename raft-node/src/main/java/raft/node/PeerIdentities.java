@@ -13,16 +13,17 @@ import java.util.TreeMap;
 
 /**
  * Remembers permanently which data directory each other node has. If a node returns with a
- * different one, it has lost its vote and the entries that it acknowledged, but others rely on
- * them. So its promises (votes and acknowledgements) are rejected until it has been removed from
- * the cluster and added again.
+ * different one, it has forgotten its vote and lost the entries that it acknowledged. Other nodes
+ * rely on both. So its promises (votes and acknowledgements) are rejected until it has been removed
+ * from the cluster and added again.
  *
  * <p>The log shows whether a node was added again: a configuration contains the index of the entry
- * that added each member. If this index is greater than when the directory was remembered, the
- * member was removed in between, and its old promises no longer count. So even a node that was
- * down, or received a snapshot, can tell.
+ * that added each member. This class stores that index with the directory. If the index has grown
+ * since, the member was removed and added again, and its old promises no longer count. This works
+ * even if this node was down during the change, or learned of it from a snapshot.
  *
- * <p>Thread-safe. The event loop only reports the members and never waits for the file.
+ * <p>Thread-safe. The event loop only calls {@link #configured} and {@link #committed}, which never
+ * wait for the disk.
  */
 public final class PeerIdentities {
     static final String FILE = "peers";
@@ -72,8 +73,8 @@ public final class PeerIdentities {
 
     /**
      * Returns one sentence that says why the node's promises must be rejected, or null if they
-     * count. Remembers the data directory of a new node. The answer may change with the members, so
-     * call this for everything that arrives.
+     * count. Remembers the data directory of a new node. A membership change can change the result,
+     * so call this method for every message.
      */
     public synchronized @Nullable String objection(NodeId id, long dataId) throws IOException {
         Known before = known.get(id);
@@ -90,10 +91,10 @@ public final class PeerIdentities {
     }
 
     /**
-     * Returns whether a message may go to a peer whose promises are rejected. Only a follower's
-     * replies may, because that peer can still be the leader. Other messages could look like
-     * protocol violations to it: for example, a heartbeat could name a commit index beyond the end
-     * of its log.
+     * Returns whether a message may go to a peer whose promises are rejected. That peer can still
+     * be the leader, so a follower's replies may go to it. Other messages may not, because the peer
+     * could take them for protocol violations: for example, a heartbeat could name a commit index
+     * beyond the end of its log.
      */
     public static boolean mayGoToAnyone(Message message) {
         return message instanceof Message.AppendAccepted
@@ -113,8 +114,8 @@ public final class PeerIdentities {
 
     /**
      * Returns the index of the entry that added the member. An uncommitted removal is ignored,
-     * because it may be undone. An addition counts at once: it cannot be proposed before the
-     * removal is committed (thesis §4.1).
+     * because it may be undone. An addition counts at once, because a node can be added again only
+     * after its removal is committed (thesis §4.1).
      */
     private long addedIndex(NodeId id) {
         Configuration.Member member = latest.member(id);
@@ -134,7 +135,10 @@ public final class PeerIdentities {
         committed = members;
     }
 
-    /** Forgets all data directories, so that every node counts as new. The node must be stopped. */
+    /**
+     * Forgets all data directories, so that every peer counts as new. Call this only while the node
+     * that owns {@code data} is stopped.
+     */
     static void forgetAll(DataDirectory data) throws IOException {
         data.putText(FILE, "");
     }

@@ -439,7 +439,7 @@ final class PeerLink implements Peers.Link {
         out.clear();
     }
 
-    /** Logs why there is no connection, but only once until the next successful one. */
+    /** Logs why there is no connection, once per outage. */
     private synchronized void trouble(IOException e) {
         if (isStopped() || e instanceof ClosedChannelException) {
             // This node closed the connection itself. If there was an error, it is already logged.

@@ -32,13 +32,14 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
 
 /**
- * Accepts the connections over which peers send to this node. A caller has one second to prove that
- * it is a node of this cluster. Until then, it gets only a small buffer.
+ * Accepts the connections over which peers send to this node. A peer that connects has one second
+ * to send a hello that shows that it belongs to this cluster. Until then, the peer gets only a
+ * small buffer.
  *
- * <p>With TLS, the caller's certificate must contain its node id. If neither this node's settings
- * nor its members name the caller, the certificate must also contain {@link Certificates#ANY_NODE}.
- * Such a node may be a leader that was added by an entry which this node does not have yet (thesis
- * §4.2.2). A client's certificate is never accepted.
+ * <p>With TLS, the peer's certificate must contain the peer's node id. If the peer is neither in
+ * this node's settings nor a known member of the cluster, the certificate must also contain {@link
+ * Certificates#ANY_NODE}. Such a node may be a leader that was added by an entry which this node
+ * does not have yet (thesis §4.2.2). A client's certificate is never accepted.
  */
 final class PeerServer {
     private static final int HANDSHAKE_MILLIS_MAX = 1000;
@@ -48,7 +49,10 @@ final class PeerServer {
     private static final long ACCEPT_PAUSE_NANOS = 200_000_000;
     private static final int SILENCE_MILLIS_MAX = 4 * PeerLink.SILENCE_MILLIS_MAX;
 
-    /** If no ping has arrived for this long, it may be stuck behind a large frame. */
+    /**
+     * If data arrives for this long without a ping, this node tells the peer that it is still
+     * receiving. The ping may be stuck behind a large frame.
+     */
     private static final long RECEIVING_NANOS = 2 * PeerLink.PING_MILLIS * 1_000_000L;
 
     private final ServerSocketChannel listener;
@@ -123,8 +127,9 @@ final class PeerServer {
         try {
             address = String.valueOf(connection.getRemoteAddress());
             connection.socket().setTcpNoDelay(true);
-            // This also limits the TLS handshake. A caller that sends a byte now and then can
-            // extend that, but it only occupies one of the few slots for unknown callers.
+            // This timeout also applies to the TLS handshake. A peer can prolong that handshake by
+            // sending a byte now and then, but such a peer only occupies one of the few slots for
+            // unidentified peers.
             connection.socket().setSoTimeout(HANDSHAKE_MILLIS_MAX);
             wire = PeerWire.over(connection, certificates, false);
             FrameBuffer in = new FrameBuffer();
@@ -257,10 +262,11 @@ final class PeerServer {
         List<Input> batch = new ArrayList<>();
         long batchBytes = 0;
         do {
-            // A leader's messages are accepted even if it has a new data directory, because the
-            // majority that elected it accepted that directory. So this node follows the leader
-            // even before learning that the leader was removed and added again. The remembered
-            // directories matter only for other messages, such as votes and acknowledgements.
+            // A peer that returns with a new data directory has lost its data, so its votes and
+            // acknowledgements are rejected (see PeerIdentities). Messages that it sends as leader
+            // are still accepted, because the majority that elected it accepted the new directory.
+            // So this node can follow a leader before it learns that the leader was removed and
+            // added again.
             boolean promises = false;
             Frame frame;
             while ((frame = in.next(Frame.BODY_BYTES_MAX)) != null) {
@@ -275,8 +281,8 @@ final class PeerServer {
                 }
             }
             if (!batch.isEmpty()) {
-                // Check every batch, even one with only a leader's messages: the check also
-                // remembers the peer's directory, and its result changes with the members.
+                // Check every batch, even one with only a leader's messages. The check also
+                // remembers the peer's directory, and a membership change can change the result.
                 String objection = peers.objection(theirs);
                 if (objection != null && promises) {
                     counters.peerRefusals.incrementAndGet();
@@ -295,8 +301,8 @@ final class PeerServer {
     }
 
     /**
-     * Reads more bytes unless the deadline has passed. A caller cannot extend it by sending single
-     * bytes.
+     * Reads more bytes unless the deadline has passed. A peer cannot extend the deadline by sending
+     * single bytes.
      */
     private boolean fillBefore(long deadlineNanos, FrameBuffer in, InputStream stream)
             throws IOException {
@@ -323,8 +329,9 @@ final class PeerServer {
         try {
             wire.write(PeerCodec.encode(new Goodbye(reason)));
             wire.shutdownOutput();
-            // Closing with unread bytes in the socket would reset the connection, and the reset
-            // could overtake the reason. So read for a moment, but do not let the peer block this
+            // Closing with unread bytes in the socket would reset the connection, and the peer
+            // might never read the goodbye. So read for a moment, but do not let the peer block
+            // this
             // thread.
             wire.setReadMillisMax(GOODBYE_MILLIS_MAX);
             wire.in().skipNBytes(GOODBYE_BYTES_MAX);

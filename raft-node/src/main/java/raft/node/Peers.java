@@ -72,9 +72,9 @@ public final class Peers<L extends Peers.Link> {
      * Starts without links; {@link #configured} and {@link #committed} create them.
      *
      * @param self this node's hello, without its address
-     * @param settings the addresses in this node's settings. They override the log for each initial
-     *     member whose address the log never changed. So a node can be moved by restarting all
-     *     nodes with its new address
+     * @param settings the addresses in this node's settings. An initial member is reached at its
+     *     address from the settings, unless a log entry has changed that member's address. So an
+     *     operator can move a node by restarting all nodes with new settings
      * @param initial the cluster's first members
      */
     public Peers(
@@ -97,7 +97,7 @@ public final class Peers<L extends Peers.Link> {
         return self.at(ownAddress);
     }
 
-    /** Sets the latest members. This change may still be undone. */
+    /** Sets the members of the latest configuration, which may not be committed yet. */
     public synchronized void configured(Configuration members) {
         latest = members;
         identities.configured(members);
@@ -192,10 +192,11 @@ public final class Peers<L extends Peers.Link> {
      * Returns why the other node's votes and acknowledgements must be rejected, or null if they
      * count. Remembers the data directory of a new node.
      *
-     * <p>If this node is not a voter, it accepts every data directory: it counts no votes or
-     * acknowledgements, and might never learn that another node was replaced. If it rejected a
-     * leader whose directory was replaced in the meantime, that leader could never add it. A leader
-     * that removes itself counts as a voter until its removal is committed.
+     * <p>A voter rejects a member that returns with a different data directory; see {@link
+     * PeerIdentities}. A node that is not a voter accepts every data directory, because it counts
+     * no votes or acknowledgements. Such a node may also have missed that the leader was removed
+     * and added again with a new directory. If the node rejected that leader, it could never join
+     * the cluster. A leader that removes itself counts as a voter until its removal is committed.
      */
     public @Nullable String objection(Hello theirs) throws IOException {
         boolean votes;

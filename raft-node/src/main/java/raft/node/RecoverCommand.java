@@ -29,17 +29,18 @@ import java.util.stream.Collectors;
  * nothing without confirmation. {@link LostQuorum} decides what is written to the log.
  *
  * <p>The new cluster id keeps out nodes of the old cluster that return. The handshake refuses them,
- * and their data directories cannot be opened with the new id. The id is written before the log. If
- * the command is interrupted in between, the node cannot reach any other node, and the command can
- * be run again. For that, the file {@value #OLD_ID_FILE} keeps the old cluster's id.
+ * and their data directories cannot be opened with the new id. The command writes the new id first,
+ * and then changes the log. If it is interrupted in between, the node cannot reach any other node,
+ * and the user can run the command again. That second run reads the old cluster's id from the file
+ * {@value #OLD_ID_FILE}.
  */
 final class RecoverCommand {
     static final String NAME = "recover";
     static final int NOT_CONFIRMED = 1;
 
     /**
-     * Holds the old cluster's id and where the log ended before the recovery. The file counts only
-     * while the log still ends there. So it cannot affect a later recovery of the new cluster.
+     * Holds the old cluster's id and where the log ended before the recovery. The file is ignored
+     * once the log ends elsewhere, so it cannot affect a later recovery of the new cluster.
      */
     private static final String OLD_ID_FILE = "recovery";
 
@@ -54,8 +55,8 @@ final class RecoverCommand {
               --data-dir FOLDER        the node's data directory (default: RAFT_DATA_DIR)
               --members ID=HOST:PORT   this node's id and peer address
                                        (default: its current address)
-              --new-cluster-id ID      id of the new cluster (default: the old id, then
-                                       "-r" and the new term, for example store-r8)
+              --new-cluster-id ID      id of the new cluster (default: old id + "-r" +
+                                       new term, for example store-r8)
               --yes                    do not ask for confirmation
 
             Exit status: 0 if done, 1 if not confirmed (nothing was changed), 254 for bad
@@ -227,8 +228,8 @@ final class RecoverCommand {
     }
 
     /**
-     * Returns the first line of {@link #OLD_ID_FILE}. Entries lost to disk damage count as part of
-     * the log.
+     * Returns the first line of {@link #OLD_ID_FILE}: the index and term of the log's last entry.
+     * Entries lost to disk damage count as part of the log.
      */
     private static String logEndLine(Recovered recovered) {
         return recovered.acknowledged().index() + " " + recovered.acknowledged().term() + "\n";

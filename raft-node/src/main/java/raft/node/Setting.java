@@ -5,8 +5,8 @@ import raft.node.NodeConfig.Limits;
 import java.util.Locale;
 
 /**
- * The settings of a node. Each one is an option ({@code --node-id n1}), an environment variable
- * ({@code RAFT_NODE_ID=n1}) and a line of a file ({@code node-id = n1}).
+ * The settings of a node. Each one can be given as an option ({@code --node-id n1}), an environment
+ * variable ({@code RAFT_NODE_ID=n1}) or a line of a file ({@code node-id = n1}).
  */
 enum Setting {
     NODE_ID("ID", "id of this node", ""),
@@ -15,7 +15,7 @@ enum Setting {
             "ID=HOST:PORT,...",
             "initial members and their peer addresses; a node that is not listed waits to be added",
             ""),
-    PEER_LISTEN("HOST:PORT", "where other nodes connect", "this node's address in members"),
+    PEER_LISTEN("HOST:PORT", "where other nodes connect", "this node's address in --members"),
     CLIENT_LISTEN("HOST:PORT", "where clients connect", ""),
     HTTP_LISTEN("HOST:PORT", "where to serve /status, /metrics, /health, /log and /trace", "none"),
     DATA_DIR("FOLDER", "folder for the log and snapshots, used by one process only", ""),
@@ -55,7 +55,7 @@ enum Setting {
             "no leases"),
     SNAPSHOT_LOG_MIB(
             "N",
-            "size of new log entries that triggers a snapshot",
+            "take a snapshot after every N MiB of new log entries",
             "64, or a sixteenth of the heap if that is less");
 
     /** The form of its value. */

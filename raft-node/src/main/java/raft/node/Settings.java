@@ -124,7 +124,10 @@ final class Settings {
         return text;
     }
 
-    /** Returns a number from {@code least} to {@code most}, or the fallback if it is not set. */
+    /**
+     * Returns the setting as a number from {@code least} to {@code most}. Returns {@code fallback}
+     * if the user gave no value.
+     */
     int number(Setting setting, int least, int most, int fallback) throws BadSettingException {
         String text = text(setting);
         if (text == null) {

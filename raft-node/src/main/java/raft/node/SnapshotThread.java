@@ -7,8 +7,9 @@ import raft.storage.SnapshotStore;
 import java.util.List;
 
 /**
- * The thread of {@link SnapshotWork}, so that neither the event loop nor the log's fsyncs wait for
- * snapshots. Runs its jobs in order. Never interrupt it: Java would then close the file.
+ * Runs {@link SnapshotWork} in its own thread, so that neither the event loop nor the log's fsyncs
+ * wait for snapshots. Jobs run in order. Never interrupt this thread: Java would close the snapshot
+ * file that the thread is using.
  */
 final class SnapshotThread implements Runnable {
     private final Mailbox<Job> queue = new Mailbox<>();
@@ -43,8 +44,8 @@ final class SnapshotThread implements Runnable {
     }
 
     /**
-     * Ends the thread and drops all waiting jobs. This is safe because nothing was promised based
-     * on them.
+     * Ends the thread and drops all waiting jobs. This is safe because the node has not
+     * acknowledged anything that depends on them.
      */
     void close() {
         queue.close(true);

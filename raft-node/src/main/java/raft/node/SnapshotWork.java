@@ -22,8 +22,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Reads and writes snapshot files; each call blocks until it is done. {@link SnapshotThread} runs
- * it beside the event loop, and the simulator in virtual time.
+ * Reads and writes snapshot files; each call blocks until it is done. In a real node, {@link
+ * SnapshotThread} calls this class. In a simulation, the simulator calls it in virtual time.
  */
 public final class SnapshotWork {
     private final SnapshotStore store;
@@ -39,7 +39,7 @@ public final class SnapshotWork {
     }
 
     /**
-     * @param inbox takes the results to {@link NodeCore}
+     * @param inbox passes each result to {@link NodeCore}
      * @param send sends a message to a peer; must not wait
      */
     SnapshotWork(
@@ -115,7 +115,7 @@ public final class SnapshotWork {
         }
         KeyValueStore state = loaded == null ? null : restored(loaded.state());
         if (loaded == null || state == null) {
-            spoilt(chunk, "arrived damaged");
+            spoilt(chunk, "arrived damaged or has an unknown format");
             return;
         }
         store.install(loaded.snapshot());
@@ -130,8 +130,8 @@ public final class SnapshotWork {
     }
 
     /**
-     * Restores a state machine from a snapshot. This happens on this thread so that the event loop
-     * does not have to wait.
+     * Restores a state machine from a snapshot. The snapshot thread does this work, so that the
+     * event loop does not have to wait.
      *
      * @return null if this version of the node cannot read the leader's snapshot
      */

@@ -8,8 +8,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Preallocates the next log segment while the storage thread continues to write. So this thread is
- * the first to notice that the disk is full. Never interrupt it: Java would then close the file.
+ * Preallocates the next log segment while the storage thread continues to write. Because this
+ * thread works ahead, it usually notices a full disk before the storage thread does. Never
+ * interrupt this thread: Java would then close the file.
  */
 final class SpareThread implements Runnable {
     private final Mailbox<Boolean> wishes = new Mailbox<>();

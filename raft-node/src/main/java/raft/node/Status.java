@@ -19,13 +19,12 @@ import java.util.Locale;
  * @param snapshot the newest snapshot on the disk, or null
  * @param repairTarget the position that the log must reach before this node votes again, because it
  *     lost entries that it had acknowledged; null if nothing is missing
- * @param space free space for more data
+ * @param space how full the store and the disk are
  * @param members the latest configuration in the log, which is the active one
  * @param committedMembers the newest configuration that is known to be committed
- * @param contactMillis time since the last message from the leader or, on the leader, from a
- *     majority; -1 if there is no leader
- * @param deadlineMillis time until this node starts an election or, on the leader, sends a
- *     heartbeat
+ * @param contactMillis time since a follower last heard from its leader, or since a leader last
+ *     heard from a majority; -1 if this node knows no leader
+ * @param deadlineMillis time until the election timeout; on a leader, time until the next heartbeat
  * @param stateHash fingerprint of the state machine at {@code appliedIndex}
  */
 public record Status(
@@ -145,9 +144,9 @@ public record Status(
      * @param inflight number of unacknowledged messages
      * @param inflightBytes size of the entries in them
      * @param sendMillis time since entries or a piece of a snapshot were last sent; -1 if never
-     * @param ackMillis time since its last answer
-     * @param lagEntries number of entries that it is not known to have
-     * @param lagBytes size of those entries, as far as they are still in the leader's log
+     * @param ackMillis time since the follower's last answer
+     * @param lagEntries number of entries after {@code matchIndex}
+     * @param lagBytes size of those entries, not counting the ones that were compacted
      */
     public record Progress(
             String state,
@@ -161,13 +160,13 @@ public record Status(
             long lagBytes) {}
 
     /**
-     * Summary of a histogram since start.
+     * Summary of a histogram. It covers the time since the process started.
      *
      * @param unit unit of p50, p99 and max: nanos, inputs, entries or bytes
      */
     public record Timing(String name, String unit, long count, long p50, long p99, long max) {}
 
-    /** A counter since start. */
+    /** A counter. It is 0 when the process starts. */
     public record Count(String name, long value) {}
 
     /** A change of role, term or leader. */
@@ -188,7 +187,9 @@ public record Status(
         transitions = List.copyOf(transitions);
     }
 
-    /** Returns the role's name for programs: leader, follower, candidate or pre-candidate. */
+    /**
+     * Returns the role's name as it appears in JSON: leader, follower, candidate or pre-candidate.
+     */
     static String word(RoleName role) {
         return switch (role) {
             case FOLLOWER -> "follower";

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Measures the event loop's part of {@link Timings}. To be cheap, it mostly reads the clock only at
- * the start and the end of a turn.
+ * Measures the event loop's part of {@link Timings}. A turn is one iteration of the loop. To save
+ * clock reads, most measurements reuse the time at which the turn started.
  */
 final class Stopwatch {
     private final Timings timings;

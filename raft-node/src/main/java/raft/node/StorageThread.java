@@ -84,8 +84,8 @@ final class StorageThread implements Runnable {
     }
 
     /**
-     * Writes and reports everything. Returns false if the node stops while the disk is full; these
-     * writes were then never acknowledged.
+     * Writes and syncs all {@code writes}, and reports them as durable. Returns false if the node
+     * stops while the disk is full; these writes were then never acknowledged.
      */
     private boolean write(List<Effect.Persist> writes) throws DiskFailedException {
         writer.add(writes);

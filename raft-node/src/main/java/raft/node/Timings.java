@@ -5,16 +5,16 @@ import java.util.List;
 /**
  * Where requests spend their time on this node, in nanoseconds, and how large batches are.
  *
- * <p>A write passes the stages queue, append, quorum, apply and reply; commit is append plus
- * quorum. During quorum, all nodes write to their disks in parallel. The values durable and fsync
- * show how long this node's disk takes.
+ * <p>A write goes through the stages {@link #queue}, {@link #append}, {@link #quorum}, {@link
+ * #apply} and {@link #reply}. In the quorum stage, all nodes write to their disks in parallel.
+ * {@link #durable} and {@link #fsync} show how long this node's disk takes.
  */
 final class Timings {
     /** From reading a request until the event loop takes it. */
     final Histogram queue = new Histogram();
 
     /**
-     * From the event loop taking a write until its entry is handed to the disk and the links. The
+     * From the event loop taking a write until its entry is handed to the disk and the peers. The
      * Raft algorithm runs in this time.
      */
     final Histogram append = new Histogram();
@@ -28,19 +28,19 @@ final class Timings {
     /** From the commit until the answer is ready. This includes the state machine. */
     final Histogram apply = new Histogram();
 
-    /** From the answer until it is written to the socket. */
+    /** From the moment an answer is ready until it is written to the socket. */
     final Histogram reply = new Histogram();
 
-    /** From reading a read request until its answer is ready. */
+    /** From receiving a read request until its answer is ready. */
     final Histogram read = new Histogram();
 
     /** From handing entries to the storage thread until they are durable here. */
     final Histogram durable = new Histogram();
 
-    /** One write and fsync. */
+    /** Time to write one batch to the log file and fsync it. */
     final Histogram fsync = new Histogram();
 
-    /** Inputs that the event loop took at once. */
+    /** Number of inputs that the event loop took in one turn. */
     final Histogram turnInputs = new Histogram();
 
     /** Entries that one fsync made durable. */
@@ -67,9 +67,9 @@ final class Timings {
                 new Named("reply", "nanos", "Time from answer to socket.", reply),
                 new Named("read", "nanos", "Time from receiving a read to its answer.", read),
                 new Named("durable", "nanos", "Time until entries are durable here.", durable),
-                new Named("fsync", "nanos", "One write and fsync of the log.", fsync),
+                new Named("fsync", "nanos", "Time to write and fsync one batch.", fsync),
                 new Named("turn", "inputs", "Inputs taken by one turn of the loop.", turnInputs),
-                new Named("fsync", "entries", "Entries of one fsync.", fsyncEntries),
+                new Named("fsync", "entries", "Entries made durable by one fsync.", fsyncEntries),
                 new Named("fsync", "bytes", "Bytes made durable by one fsync.", fsyncBytes));
     }
 }

@@ -34,7 +34,7 @@ import java.util.function.Consumer;
  * <p>A "term" or "vote" line is recorded only after the value is on the disk. So the node never
  * forgets that value, even if it is killed.
  *
- * <p>Only the event loop writes, after each step. Any thread may read.
+ * <p>Only the event loop adds lines. Any thread may read them.
  */
 final class Trace implements NodeCore.Observer {
     static final int LINE_COUNT_MAX = 16_384;
@@ -57,8 +57,8 @@ final class Trace implements NodeCore.Observer {
     private long commitIndex;
 
     /**
-     * A recorded line. It is formatted only when it is read. Under light load every write causes a
-     * line, and most lines are never read.
+     * A recorded line. It is formatted only when needed, because a node may record a line for every
+     * client write, and most lines are never read.
      *
      * @param fields adds the fields that only this event has
      */
@@ -112,7 +112,7 @@ final class Trace implements NodeCore.Observer {
         }
     }
 
-    /** Records an effect that the state after the step would not show. */
+    /** Records changes of role and configuration, truncations and snapshots. */
     @Override
     public void effect(Raft raft, Effect effect) {
         switch (effect) {

@@ -7,9 +7,12 @@ import java.util.zip.CRC32C;
  * A frame between nodes: a header and a body. All numbers are big-endian.
  *
  * <pre>
- *  0 int  bytes of the body           8 int CRC32C of bytes 0 to 7 and the body
- *  4 byte type                       12 body
- *  5 three zero bytes
+ * offset  content
+ *      0  int: length of the body in bytes
+ *      4  byte: type
+ *      5  three zero bytes
+ *      8  int: CRC32C of bytes 0 to 7 and the body
+ *     12  body
  * </pre>
  *
  * @param type type of the message, defined in {@link PeerCodec}

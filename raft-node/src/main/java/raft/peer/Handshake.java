@@ -10,15 +10,15 @@ public sealed interface Handshake {
     int PROTOCOL_VERSION = 2;
 
     /**
-     * Introduces a node. The node that connects sends it first. The other node answers with its
-     * own, or with {@link Goodbye}.
+     * Introduces a node. The node that connects sends its Hello first. The other node answers with
+     * a Hello or with {@link Goodbye}.
      *
      * @param clusterId 1 to 64 bytes of ASCII
      * @param bootId random number, a new one at every start of the process
-     * @param dataId random number of the data directory. If a node returns with another one, it may
-     *     have forgotten its votes and acknowledgements
-     * @param address where the node listens for other nodes, HOST:PORT. Nodes whose log does not
-     *     name this node yet use it to answer
+     * @param dataId random number that identifies the data directory. A node that returns with a
+     *     different number may have forgotten its votes and acknowledgements
+     * @param address where the node listens for other nodes, HOST:PORT. The receiver needs this
+     *     address to answer if the sender is not yet a member in the receiver's log
      */
     record Hello(
             int version, String clusterId, NodeId nodeId, long bootId, long dataId, String address)

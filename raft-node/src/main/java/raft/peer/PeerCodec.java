@@ -35,7 +35,10 @@ public final class PeerCodec {
     /** Answers each {@link #PING}. */
     public static final int PONG = 4;
 
-    /** Sent while a large frame arrives slowly, so that the sender does not give up. */
+    /**
+     * A node sends this while it slowly receives a large frame, so that the other node does not
+     * give up.
+     */
     public static final int RECEIVING = 5;
 
     private static final int PRE_VOTE_REQUEST = 16;
@@ -322,8 +325,9 @@ public final class PeerCodec {
         int count = in.getInt();
         if (count < 0 || count > in.remaining() / ENTRY_HEADER_BYTES) {
             throw new PeerProtocolException(
-                    Integer.toUnsignedString(count)
-                            + " entries announced, "
+                    "a frame announces "
+                            + Integer.toUnsignedString(count)
+                            + " entries, but has only "
                             + in.remaining()
                             + " bytes left");
         }

@@ -1,7 +1,8 @@
 /**
  * Frames and codec of messages between nodes, and the handshake.
  *
- * <p>Must not depend on the algorithm, the state machine or files.
+ * <p>Uses only the data types of {@code raft.core}, not its logic. Must not depend on the state
+ * machine or files.
  */
 @NullMarked
 package raft.peer;

@@ -17,7 +17,7 @@ public final class CorruptLogException extends IOException {
      *
      * @param file name of the segment or snapshot
      * @param offsetBytes position in the file
-     * @param record what should have been there
+     * @param record the part that is damaged, for example "segment header"
      */
     public CorruptLogException(String file, long offsetBytes, String record, String reason) {
         super(file + ", offset " + offsetBytes + ", " + record + ": " + reason);

@@ -122,8 +122,8 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Creates a folder and its missing parents, and syncs each name. If a crash lost the folder,
-     * its votes would be lost too.
+     * Creates a folder and its missing parents, and syncs their directory entries. Otherwise a
+     * crash could lose the folder, and with it the node's votes.
      */
     private static void createDurably(Path folder) throws IOException {
         Path parent = folder.getParent();
@@ -169,9 +169,9 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Refuses a directory that has lost its log. The data id is written after the log was first
-     * created. If the id exists, but neither the log nor its {@link Mark}, the node has forgotten
-     * its votes. It must not start as if it were new.
+     * Refuses a directory that has lost its log. The {@link #dataId} is written only after the log
+     * has been created. So if the id exists but both the log and its {@link Mark} are missing, the
+     * node has forgotten its votes. The node must not start as if it were new.
      */
     private static void checkLogIsThere(Disk disk, Path folder) throws IOException {
         List<String> names = disk.list();

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One directory of files, with exactly the guarantees that the log relies on. {@link DirectoryDisk}
- * is the real one; tests and simulations use disks with faults.
+ * One directory of files, with exactly the guarantees that {@link Wal} relies on. {@link
+ * DirectoryDisk} is the real one; tests and simulations use disks with faults.
  *
  * <p>Names are plain file names without a folder. Nothing is durable before the matching sync. If
  * the disk is full, a call throws {@link DiskFullException} and may be repeated. After any other
@@ -23,7 +23,8 @@ public interface Disk {
     /**
      * Reads a part of a file.
      *
-     * @return position 0, limit {@code sizeBytes}, or less if the file ends earlier
+     * @return a buffer that is ready to read. It has {@code sizeBytes} bytes, or fewer if the file
+     *     ends earlier
      */
     ByteBuffer read(String name, long positionBytes, int sizeBytes) throws IOException;
 

@@ -4,8 +4,8 @@ import java.io.IOException;
 
 /**
  * A write or an fsync failed, so the disk's content is unknown. The process must halt. A second
- * fsync would not help: the kernel may have marked the unwritten pages as clean, so it would report
- * success.
+ * fsync could falsely report success, because the kernel may have marked the unwritten pages as
+ * clean.
  */
 public final class DiskFailedException extends IOException {
     private static final long serialVersionUID = 1;

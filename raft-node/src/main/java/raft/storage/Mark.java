@@ -14,12 +14,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * A small file beside the log that says how far the log was durable: the last entry, and a second
- * copy of the term and the vote.
+ * A small file beside the log that says how far the log was durable. It holds the term and index of
+ * the last durable entry, and a second copy of the node's term and vote.
  *
- * <p>From the log alone, a write that a crash cut short looks like an acknowledged one that was
- * damaged later. The mark tells them apart: entries up to the mark were durable and may have been
- * acknowledged, so if one is missing, it was lost. Later entries are treated as never acknowledged.
+ * <p>A broken entry at the end of the log has two possible causes: a crash interrupted its write,
+ * or the entry was acknowledged and damaged later. The mark tells these cases apart: entries up to
+ * the mark were durable and may have been acknowledged, so if one is missing, it was lost. Later
+ * entries are treated as never acknowledged.
  *
  * <p>The mark is written after each sync of the log, so it never claims too much. A new term or
  * vote is synced at once. A new last entry stays in the page cache until {@link #sync}, which a
@@ -27,12 +28,17 @@ import java.util.zip.CRC32C;
  * throughput. So the mark may be slightly behind after a power loss, but not after a process crash.
  *
  * <p>Two slots are written in turn, each within one sector, so a torn write leaves the other slot
- * intact.
+ * intact. The fields of a slot, with their byte offsets:
  *
  * <pre>
- *  0 magic "RAFTMARK"      24 long term of the last entry    40 long term
- *  8 long number of write  32 long index of the last entry   48 byte length of the vote, the vote
- *                                                           508 int  CRC32C of all the rest
+ *   0  8 bytes  magic "RAFTMARK"
+ *   8  long     sequence number; the slot with the higher number is newer
+ *  24  long     term of the last entry
+ *  32  long     index of the last entry
+ *  40  long     the node's term
+ *  48  byte     length of the vote
+ *  49  ASCII    the vote (a node ID)
+ * 508  int      CRC32C of all preceding bytes
  * </pre>
  */
 final class Mark implements Closeable {
@@ -147,7 +153,7 @@ final class Mark implements Closeable {
         promised = new Promised(hardState, promised.end.max(end));
         write();
         if (decided) {
-            // Do not rely on the second thread: its sync may have begun, but not ended.
+            // Do not rely on the thread that calls sync(): its fsync may still be in progress.
             dirty = false;
             file.sync(false);
         }

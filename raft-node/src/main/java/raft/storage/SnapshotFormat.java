@@ -10,13 +10,14 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The layout of a snapshot, without any file access. All numbers are big-endian. The disk and the
- * network use the same bytes.
+ * The layout of a snapshot, without any file access. All numbers are big-endian. A snapshot is sent
+ * over the network in the same format as it is stored. Each field below is shown with its byte
+ * offset.
  *
  * <pre>
  *  0 magic "RAFTSNAP"                40 long size of the whole file
  *  8 int  format version             48 int  bytes of the configuration
- * 12 int  CRC32C of all the rest     52 int  zero
+ * 12 int  CRC32C of all other bytes  52 int  zero
  * 16 long index of the last entry    56 the configuration, then the state machine's state
  * 24 long its term
  * 32 long index of the configuration
@@ -49,7 +50,10 @@ public final class SnapshotFormat {
                 && name.endsWith(SUFFIX);
     }
 
-    /** Encodes everything before the state. The checksum is still missing. */
+    /**
+     * Encodes the head, which is everything before the state. {@link #setChecksum} fills in the
+     * checksum later.
+     */
     static ByteBuffer encodeHead(
             long index,
             long term,
@@ -64,7 +68,7 @@ public final class SnapshotFormat {
         return head.putInt(48, configuration.length).put(HEADER_BYTES, configuration);
     }
 
-    /** Starts the checksum with the head. The caller must add the state's bytes. */
+    /** Returns a checksum that covers only the head. The caller must add the remaining bytes. */
     static CRC32C checksumOf(ByteBuffer head) {
         CRC32C crc = new CRC32C();
         crc.update(head.slice(0, 12));
@@ -102,7 +106,7 @@ public final class SnapshotFormat {
         return head.getInt(48);
     }
 
-    /** Decodes a snapshot's description. Returns null if the configuration is invalid. */
+    /** Decodes a snapshot's metadata. Returns null if the configuration is invalid. */
     static @Nullable Snapshot decode(ByteBuffer head, ByteBuffer configuration) {
         byte[] members = new byte[configuration.remaining()];
         configuration.get(members);

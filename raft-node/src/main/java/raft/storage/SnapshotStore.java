@@ -110,9 +110,9 @@ public final class SnapshotStore {
     @FunctionalInterface
     public interface State {
         /**
-         * Writes the state in pieces, the same ones on every call.
+         * Passes the state to {@code sink} in pieces. Every call must produce the same pieces.
          *
-         * @param sink does not keep a piece, so the buffer may be reused
+         * @param sink is done with a piece when it returns, so the buffer may be reused
          */
         void writeTo(Consumer<ByteBuffer> sink);
     }
@@ -126,8 +126,8 @@ public final class SnapshotStore {
     public Snapshot save(
             long index, long term, long configurationIndex, Configuration members, State state)
             throws DiskFailedException, DiskFullException {
-        // Write the state twice: first to count its bytes, because the head contains the size, then
-        // to the file. Keeping a copy would need as much memory again.
+        // Serialize the state twice: first only to count its bytes for the header, then to write
+        // the file. Keeping a copy would double the memory needed.
         long[] stateBytes = {0};
         state.writeTo(piece -> stateBytes[0] += piece.remaining());
         ByteBuffer head =
@@ -262,8 +262,8 @@ public final class SnapshotStore {
     }
 
     /**
-     * Gives the snapshot that {@link #complete} returned its final name. From now on it is used
-     * after a restart.
+     * Renames the received snapshot to its final name, so that a restart uses it. Call {@link
+     * #complete} first.
      */
     public void install(Snapshot snapshot) throws DiskFailedException {
         publish(INCOMING_SNAPSHOT, snapshot.index());

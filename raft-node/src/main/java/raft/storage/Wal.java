@@ -49,7 +49,10 @@ public final class Wal implements Closeable {
     private static final String NEW_SEGMENT = "new-segment.tmp";
     private static final String SPARE_SEGMENT = "spare-segment.tmp";
 
-    /** Damaged files get this prefix and stay until a start finds nothing damaged or missing. */
+    /**
+     * Damaged files get this prefix. They are deleted when {@link #open} finds nothing damaged or
+     * missing.
+     */
     private static final String ASIDE = "damaged-";
 
     private static final int BUFFER_BYTES_INITIAL = 4 << 10;
@@ -121,8 +124,8 @@ public final class Wal implements Closeable {
      *
      * @param segmentBytes size of new segments; a multiple of 8, at least 4096
      * @param salts generates numbers that never repeat, even across restarts
-     * @throws CorruptLogException if the node must not start: the log is damaged, and so is the
-     *     mark that says what the node had promised
+     * @throws CorruptLogException if the node must not start: the log is damaged, and the {@link
+     *     Mark}, which says how far the log was durable, is damaged or missing
      * @throws DiskFailedException if writing failed
      */
     public static Opened open(Disk disk, int segmentBytes, LongSupplier salts) throws IOException {
@@ -135,7 +138,8 @@ public final class Wal implements Closeable {
         try {
             // If the process was killed, the latest renames may not be durable yet.
             disk.syncDirectory();
-            // Write the mark first, so that a crash during the following steps loses no promise.
+            // Write the mark first. If the node crashes during the following steps, it then still
+            // knows its vote and what it had acknowledged.
             Mark mark =
                     Mark.open(disk, new Promised(recovered.hardState(), recovered.acknowledged()));
             if (found.isDamaged() && tail != null) {
@@ -275,7 +279,8 @@ public final class Wal implements Closeable {
             writeZeros(segment, tail.offsetBytes(), header.sizeBytes());
         }
         // If the last process ended between write and fsync, the last batch may be only in the page
-        // cache. Raft will build promises on it, so make it durable first. Write it again, too:
+        // cache. Raft treats recovered records as durable, so sync the batch now. Write it again,
+        // too:
         // after a failed fsync, the kernel treats its pages as clean, and another fsync alone would
         // do nothing.
         ByteBuffer lastBatch = tail.lastBatch();
@@ -297,7 +302,10 @@ public final class Wal implements Closeable {
         sync();
     }
 
-    /** Returns a salt that is never 0, because XOR with 0 would change nothing. */
+    /**
+     * Returns a salt that is never 0. Payloads are stored XORed with the salt, and 0 would leave
+     * them unchanged.
+     */
     private static long drawSalt(LongSupplier salts) {
         return salts.getAsLong() | 1;
     }
@@ -351,7 +359,7 @@ public final class Wal implements Closeable {
      * Makes everything appended so far durable. Returns the number of bytes written, 0 if there was
      * nothing to do.
      *
-     * @throws DiskFullException if there is no space; nothing is durable yet, call again later
+     * @throws DiskFullException if there is no space; the batch is kept, so call again later
      * @throws DiskFailedException if writing failed; the process must halt
      */
     public int sync() throws DiskFailedException, DiskFullException {
@@ -388,8 +396,8 @@ public final class Wal implements Closeable {
     }
 
     /**
-     * Chooses the segment for the batch and computes the checksums for it. Does nothing if the last
-     * sync already did.
+     * Chooses the segment for the batch, and computes the batch's checksums with that segment's
+     * salt. Does nothing if the batch is already sealed.
      */
     private void sealBatch() throws IOException {
         if (batchSealed) {
@@ -434,8 +442,8 @@ public final class Wal implements Closeable {
 
     /**
      * Returns whether an eighth of the segment is used and no next segment is prepared. If the disk
-     * has no space for one, the other seven eighths remain for terms, votes and commands that
-     * delete keys. Only the writing thread may call this.
+     * has no space for one, the other seven eighths remain for commands that delete keys, and for
+     * terms and votes. Only the writing thread may call this.
      */
     public boolean spareWanted() {
         return offsetBytes > header.sizeBytes() / 8 && spare.get() == null;
@@ -443,7 +451,7 @@ public final class Wal implements Closeable {
 
     /**
      * Preallocates the next segment, so that {@link #sync} does not have to wait for megabytes of
-     * zeros. A second thread may call this, but only one at a time.
+     * zeros. A thread other than the writing thread may call this, but calls must not overlap.
      *
      * @throws DiskFullException if there is no space for a segment: the node should accept no more
      *     data

@@ -18,10 +18,10 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  * segment header, 192 bytes         record, padded with zeros to a multiple of 8
- *   0 magic "RAFTWAL" 0               0 int  CRC32C of the segment's salt, then of byte 4 to the end
+ *   0 magic "RAFTWAL" 0               0 int  CRC32C of the segment's salt plus all the rest
  *   8 int  format version             4 int  payload bytes, without padding
  *  12 int  CRC32C of all the rest     8 byte type: 1 hard state, 2 entry, 3 truncation, 4 start
- *  16 long first sequence number      9 byte kind of entry; for a start, whether the suffix stays
+ *  16 long first sequence number      9 byte kind of entry; in a start record, 1 if later entries stay
  *  24 long salt                      12 int  how many records of the same batch come before
  *  32 long size of the file          16 long sequence number
  *  40 long term                      24 long index      32 long term      40 payload
@@ -34,15 +34,15 @@ import java.util.zip.CRC32C;
  * <p>A start record ({@link LogWrite.StartAfter}) removes the entries that a snapshot covers.
  *
  * <p>From byte 40 on, the header summarises all records before this segment. So recovery can start
- * with any segment after older ones were deleted (§7).
+ * with any segment after older ones were deleted (Raft paper, §7).
  *
- * <p>Each segment has a new random salt, which is part of every checksum. So old bytes of another
- * segment, or records that a client put into a value, are never valid here.
+ * <p>Each segment has a new random salt, which is part of every checksum. So a leftover record of
+ * another segment is not valid here. Neither is a client's value that looks like a record.
  *
- * <p>Each record's position in its batch shows which records one fsync covered. Recovery needs this
- * to distinguish a write that a crash interrupted from damage to durable data. For the same reason,
- * payloads are stored XORed with the salt: even a client's value of all zeros is not stored as
- * zeros, so only an unwritten sector is all zeros.
+ * <p>A batch is the records that one fsync covers. Each record stores its position in its batch.
+ * Recovery needs this to tell an interrupted write from damage to durable data. For the same
+ * reason, payloads are stored XORed with the salt: even a client's value of all zeros is not stored
+ * as zeros, so only an unwritten sector is all zeros.
  */
 public final class WalFormat {
     public static final int SEGMENT_HEADER_BYTES = 192;

@@ -18,16 +18,18 @@ import java.util.List;
 /**
  * Reads the segments of a log in order and decides what survived. Does no I/O.
  *
- * <p>The log ends before the first unreadable record. A crash explains such a record if it is in
- * the last segment and no valid record follows. Only the {@link Mark} can then show that the record
- * was durable. If a crash does not explain the record, durable bytes are damaged ({@link #damage}).
- * The records after the damage cannot be replayed. They are only searched for votes and
- * acknowledgements ({@link #promised}), which the node needs for its repair.
+ * <p>The log ends before the first unreadable record. If that record is in the last segment and no
+ * valid record follows, a crash may have interrupted its write. In that case only the {@link Mark},
+ * a file that says how far the log was durable, can reveal a loss. If a crash cannot explain the
+ * unreadable record, durable bytes are damaged ({@link #damage}). The records after the damage
+ * cannot be replayed. They are only searched for votes and acknowledgements ({@link #promised}),
+ * which the node needs for its repair.
  *
  * <p>A crash can also explain an unreadable record that valid records follow, if they belong to the
  * same batch. The records of a batch are written together, and their sectors reach the disk in any
- * order. So after a power loss, a record may be missing while a later one exists. Then a sector
- * between the two still has the zeros of the preallocation. Flipped bits do not look like that.
+ * order. So after a power loss, a record may be missing while a later one exists. Segments are
+ * preallocated with zeros, so a sector that was never written contains only zeros. Flipped bits do
+ * not look like that.
  */
 final class WalRecovery {
     private static final int SECTOR_BYTES = 512;
@@ -41,8 +43,9 @@ final class WalRecovery {
     private long baseTerm;
 
     /**
-     * The available entries start after this index. It is greater than the base index if older
-     * segments were deleted and the start record that explains this has not been read yet.
+     * The available entries start after this index. It is greater than {@link #baseIndex} if older
+     * segments were deleted, until recovery reads the {@link LogWrite.StartAfter} record that moves
+     * the base index.
      */
     private long heldFrom;
 
@@ -69,8 +72,8 @@ final class WalRecovery {
      * @param offsetBytes where its next record goes
      * @param nextSequence that record's sequence number
      * @param lastBatch the records that were written last, which end at {@code offsetBytes}
-     * @param garbage whether anything but zeros follows. It must be wiped before writing, or new
-     *     records could make old ones after them valid again
+     * @param garbage whether anything but zeros follows. These bytes must be wiped before writing,
+     *     or a later recovery could read old records as the continuation of new ones
      */
     record Tail(
             String file,
@@ -154,8 +157,8 @@ final class WalRecovery {
     }
 
     /**
-     * Collects promises from records after the damage. They cannot be replayed, but still show what
-     * this node had promised.
+     * Collects the newest term, vote and log end from the records after the damage. These records
+     * cannot be replayed, but they still show what this node may have promised to others.
      */
     private void searchPromises(ByteBuffer bytes, int from, long salt) {
         int at = from;
@@ -195,10 +198,13 @@ final class WalRecovery {
     }
 
     /**
-     * Returns whether the entry that the mark names was read, or lies within the snapshot. If an
-     * intact log then ends before the mark, nothing was lost: a leader has replaced that entry by
-     * entries of an earlier term (Figure 8). These count towards a commit only together with an
-     * entry of the leader's own term, which raises the mark again.
+     * Returns whether the entry that the mark names was read, or lies within the snapshot. If so,
+     * and the log is undamaged, nothing was lost.
+     *
+     * <p>The log may still be behind the mark, because a leader can replace the marked entry with
+     * entries of an earlier term (Figure 8). The mark need not cover those entries yet: they are
+     * committed only together with an entry of the leader's own term, and that entry moves the mark
+     * forward.
      */
     boolean accountsForMark(@Nullable Snapshot snapshot) {
         return markedWasRead || (snapshot != null && snapshot.index() >= marked.index());
@@ -210,7 +216,8 @@ final class WalRecovery {
     }
 
     /**
-     * Decides whether the log can continue together with {@code snapshot}.
+     * Checks that no entries are missing between {@code snapshot} and the log. If some are, all
+     * segments become unusable.
      *
      * @return where writing continues; null if there is no usable segment
      */

@@ -86,12 +86,12 @@ class ClientCodecTest {
                 "0000000000000000 01",
                 0,
                 Refusal.INVALID,
-                "A request has id 0, which stands for the connection.");
+                "A request has id 0, which is reserved.");
         assertRefused(
                 id,
                 7,
                 Refusal.INVALID,
-                "The frame ends inside operation code: 1 bytes needed, 0 left.");
+                "The frame ends inside the operation code: 1 bytes needed, 0 left.");
         assertRefused(
                 id + "00 00 0001 78", 7, Refusal.UNSUPPORTED, "This server has no operation 0.");
         assertRefused(
@@ -113,7 +113,7 @@ class ClientCodecTest {
                 7,
                 Refusal.UNSUPPORTED,
                 "This server does not know the flags 36.");
-        assertRefused(id + "01 00 0000", 7, Refusal.INVALID, "A key has at least one byte.");
+        assertRefused(id + "01 00 0000", 7, Refusal.INVALID, "A key must not be empty.");
         assertRefused(
                 id + "01 00 0401",
                 7,
@@ -179,7 +179,7 @@ class ClientCodecTest {
                 id + "41 00 02 6e21",
                 7,
                 Refusal.INVALID,
-                "Invalid request: a node's id has 1 to 64 letters, digits, dots, underscores"
+                "Invalid request: a node's id must have 1 to 64 letters, digits, dots, underscores"
                         + " and hyphens.");
     }
 

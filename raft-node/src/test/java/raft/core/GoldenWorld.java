@@ -17,8 +17,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Nodes that a transcript controls step by step. Only a command delivers a message, syncs a slow
- * disk or lets time pass. Each command returns what happened, one line per event.
+ * The nodes that the commands of a {@link GoldenScenarioTest} transcript control. Only a command
+ * delivers a message, syncs a slow disk or lets time pass. Each command returns what happened, one
+ * line per event.
  */
 final class GoldenWorld {
     private static final int DELIVERIES_MAX = 5_000;
@@ -334,8 +335,8 @@ final class GoldenWorld {
     }
 
     /**
-     * expect n1 role=leader term=2 commit=3 log=1,1,2 …: fails if a value differs, even while
-     * answers are being rewritten. So rewriting cannot hide a bug.
+     * expect n1 role=leader term=2 commit=3 log=1,1,2 …: fails if a value differs. It also fails
+     * with {@code -Dgolden.rewrite=true}, so rewriting a transcript cannot hide the difference.
      */
     private void expect(List<String> args) {
         Peer peer = peer(args.getFirst());
@@ -454,7 +455,7 @@ final class GoldenWorld {
             }
             case Effect.KeepChunk chunk -> {
                 if (chunk.last()) {
-                    // A snapshot that the transcript made up contains the initial members.
+                    // A snapshot from inject-snapshot contains the initial members.
                     Snapshot whole =
                             snapshots.getOrDefault(
                                     chunk.index(),
@@ -472,7 +473,7 @@ final class GoldenWorld {
                     out.add(node + "restores the snapshot of " + snapshot.index());
             case Effect.DeleteSnapshot(long index) -> peer.files.remove(index);
             case Effect.Configured(long index, Configuration configuration) ->
-                    out.add(node + "has members " + configuration + " by index " + index);
+                    out.add(node + "has members " + configuration + " from index " + index);
             case Effect.Truncated(long fromIndex) ->
                     out.add(node + "TRUNCATES its log from " + fromIndex);
             case Effect.Transition transition ->
@@ -591,7 +592,7 @@ final class GoldenWorld {
                     entries.stream().map(GoldenWorld::show).collect(Collectors.joining(", "));
             case LogWrite.Truncate(long from) -> "truncation from " + from;
             case LogWrite.StartAfter(long index, long term, boolean keeps) ->
-                    "start behind "
+                    "a new log start after "
                             + index
                             + "/"
                             + term

@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Membership, leadership transfer, reads (thesis §3.10, §4, §6.4) and snapshots (§7) on one node,
- * step by step. Then random tests of whole clusters.
+ * Tests membership (thesis §4), leadership transfer (thesis §3.10), reads (thesis §6.4) and
+ * snapshots (Raft paper §7). Most tests drive one node step by step; the last ones run whole
+ * clusters.
  */
 final class MembershipTest {
     private static final NodeId N1 = new NodeId("n1");
@@ -377,7 +378,10 @@ final class MembershipTest {
                     .doesNotContain(new Effect.ServeRead(3, 1));
         }
 
-        /** The TimeoutNow may still arrive, and its election does not wait for the lease to end. */
+        /**
+         * The TimeoutNow may still arrive. Its receiver could then be elected before the lease
+         * ends.
+         */
         @Test
         void leaseStaysRevokedAfterATransferTimesOut() {
             config = config.withLease(10);

@@ -110,7 +110,8 @@ final class MessageCheckTest {
     static Stream<Arguments> wrongMessagesToALeader() {
         return Stream.of(
                 arguments("election safety", N2, new Message.Heartbeat(1, 0, 1)),
-                arguments("match is in the leader's log", N2, new Message.AppendAccepted(1, 2)),
+                arguments(
+                        "match index is in the leader's log", N2, new Message.AppendAccepted(1, 2)),
                 arguments("heartbeats are answered after", N2, new Message.HeartbeatReply(1, 2)),
                 arguments("entries have", N2, new Message.AppendRejected(1, 1, -3, 1)));
     }
@@ -170,8 +171,8 @@ final class MessageCheckTest {
     }
 
     /**
-     * If a configuration replaces entries, it is compared with the configuration before those
-     * entries, not with a replaced one.
+     * A configuration may differ from the previous one by only one voter. A configuration that the
+     * same message overwrites does not count as the previous one.
      */
     @Test
     void membersAreComparedWithThoseBeforeTheFirstNewEntry() {

@@ -46,7 +46,7 @@ final class MessageFuzzTest {
         assertThat(committedCount).isGreaterThan(LIFE_COUNT);
     }
 
-    /** One node, from its start. */
+    /** Starts a new node and sends it random messages. */
     private final class Life {
         private final Random random;
         private final Raft raft;

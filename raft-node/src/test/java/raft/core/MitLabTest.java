@@ -68,7 +68,7 @@ final class MitLabTest {
     }
 
     /**
-     * Like the lab's {@code cfg.one}: proposes a command until it is committed, even if the leader
+     * Like MIT's {@code cfg.one}: proposes a command until it is committed, even if the leader
      * changes. Then waits until at least {@code applied} nodes have applied it.
      */
     private static void one(TestCluster cluster, String command, int applied) {
@@ -338,12 +338,12 @@ final class MitLabTest {
                     cluster.propose(second, "lost too " + round + " " + i);
                 }
                 cluster.run(500);
-                // Connect only the first two nodes and the one that was away.
+                // Connect only the nodes 'first', 'companion' and 'away'.
                 List<NodeId> silent = rest.stream().filter(id -> !id.equals(away)).toList();
                 cutOff(cluster, silent);
                 long before = cluster.messageCount;
                 one(cluster, "again " + round, 3);
-                // Elections and back-tracking over a hundred entries cost few messages.
+                // Few messages are needed to elect a leader and repair the divergent logs.
                 assertThat(cluster.messageCount - before).isLessThan(600);
                 for (int i = 0; i < 50; i++) {
                     one(cluster, "more " + round + " " + i, 3);
@@ -550,7 +550,7 @@ final class MitLabTest {
             }
             converges(cluster);
             cluster.run(5_000);
-            // No request has two answers, and the confirmed commands are in the log.
+            // At least as many commands are committed as were confirmed.
             assertThat(cluster.confirmed.size()).isGreaterThan(20);
             assertThat(commandCount(cluster)).isGreaterThanOrEqualTo(cluster.confirmed.size());
             for (long id : asked) {
@@ -558,7 +558,7 @@ final class MitLabTest {
                         (cluster.confirmed.contains(id) ? 1 : 0)
                                 + (cluster.refused.contains(id) ? 1 : 0)
                                 + (cluster.unknown.contains(id) ? 1 : 0);
-                // A request to a node that crashed has no answer.
+                // No request has two answers. It may have none if its node crashed.
                 assertThat(answers).isLessThanOrEqualTo(1);
             }
         }

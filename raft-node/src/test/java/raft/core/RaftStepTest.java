@@ -279,8 +279,8 @@ final class RaftStepTest {
         }
 
         /**
-         * Figure 8 (c): an entry of term 2 that a majority holds is not committed until an entry of
-         * the leader's own term follows it.
+         * Figure 8 (c): a majority holds an entry of term 2. That entry is not committed until a
+         * majority also holds an entry of the leader's own term.
          */
         @Test
         void entryOfAnEarlierTermIsNotCommittedByCounting() {
@@ -479,8 +479,8 @@ final class RaftStepTest {
         }
 
         /**
-         * Otherwise the leader's heartbeats would keep the others from electing a node that can
-         * write.
+         * A leader with a stalled disk must step down, because its heartbeats would keep the others
+         * from electing a node that can write.
          */
         @Test
         void leaderWhoseDiskIsSilentForAnElectionTimeoutHandsOver() {

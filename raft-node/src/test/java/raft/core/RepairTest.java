@@ -124,8 +124,8 @@ final class RepairTest {
     }
 
     /**
-     * If the node named the conflicting entry itself, a leader that has compacted the earlier
-     * entries would repeat the same AppendEntries forever.
+     * RepairNeeded must name an entry before the conflicting one. Otherwise a leader that has
+     * compacted the earlier entries would repeat the same AppendEntries forever.
      */
     @Test
     void aDamagedNodeAsksForRepairFromBeforeAConflictingEntry() {

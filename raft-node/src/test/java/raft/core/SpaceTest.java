@@ -88,8 +88,9 @@ final class SpaceTest {
     }
 
     /**
-     * The follower has applied enough for a snapshot, but gets one from the leader first. There is
-     * nothing left to take a snapshot of, so it must not wait for one.
+     * The follower is about to take its own snapshot, but the leader's snapshot arrives first and
+     * covers all applied entries. So the follower must accept more entries without waiting for its
+     * own snapshot.
      */
     @Test
     void aLargeLogDoesNotWaitForASnapshotThatCameFromTheLeader() {
@@ -209,7 +210,9 @@ final class SpaceTest {
         assertThat(raft.isDiskFull()).isFalse();
     }
 
-    /** Otherwise, entries that arrive faster than snapshots are written would fill the memory. */
+    /**
+     * Without a bound, entries that arrive faster than snapshots are written would fill the memory.
+     */
     @Test
     void theLogDoesNotGrowWithoutBoundWhileASnapshotIsWritten() {
         raft =

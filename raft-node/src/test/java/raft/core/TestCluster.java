@@ -24,8 +24,8 @@ import java.util.function.Predicate;
  * lost and duplicated. Disks are slow and lose unsynced data in a crash. Tests can crash nodes and
  * cut links.
  *
- * <p>After every event, the cluster checks two safety properties of Figure 3: a term has at most
- * one leader, and no two nodes apply different entries at the same index.
+ * <p>After every event, the cluster checks two safety properties from Figure 3 of the Raft paper: a
+ * term has at most one leader, and no two nodes apply different entries at the same index.
  */
 final class TestCluster {
     static final long MILLI = 1_000_000L;
@@ -111,7 +111,7 @@ final class TestCluster {
         final List<Long> restored = new ArrayList<>();
         private long incomingBytes;
 
-        /** End of the log before a part of it was lost. */
+        /** Where the log ended before {@link #damageLog} shortened it. */
         private LogEnd acknowledged = LogEnd.EMPTY;
 
         @Nullable Raft raft;
@@ -299,7 +299,7 @@ final class TestCluster {
         private void sendChunk(Effect.SendChunk chunk) {
             Snapshot sent = files.get(chunk.snapshot().index());
             if (!chunk.snapshot().equals(sent)) {
-                throw new AssertionError(chunk + " is not on the disk, but " + sent);
+                throw new AssertionError(chunk + " is not on the disk; the disk has " + sent);
             }
             int bytes = (int) Math.min(chunk.bytesMax(), SNAPSHOT_BYTES - chunk.offsetBytes());
             deliver(

@@ -33,9 +33,9 @@ final class TimingTest {
     }
 
     /**
-     * §5.6: "unavailable for roughly the election timeout". The gap is a wait of one to two
-     * timeouts, a pre-vote and a vote. If two nodes start elections at once, a second attempt
-     * follows.
+     * §5.6: "unavailable for roughly the election timeout". A follower waits for one to two
+     * timeouts, and then needs a pre-vote and a vote. If two nodes start elections at once, a
+     * second attempt follows.
      */
     @Test
     void withoutItsLeaderTheClusterIsUnavailableForAboutAnElectionTimeout() {

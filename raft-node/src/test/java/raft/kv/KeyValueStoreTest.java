@@ -84,7 +84,8 @@ class KeyValueStoreTest {
                 .isEqualTo(
                         new Applied.Rejected(
                                 Refusal.INVALID,
-                                "The frame ends inside operation code: 1 bytes needed, 0 left."));
+                                "The frame ends inside the operation code: 1 bytes needed, 0"
+                                        + " left."));
     }
 
     @Test

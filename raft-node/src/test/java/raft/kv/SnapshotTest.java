@@ -138,9 +138,8 @@ class SnapshotTest {
             }
             try {
                 restore(other, Bytes.wrap(wrong));
-                // Some damage goes unnoticed: the state hash covers neither the text of a refusal
-                // nor the last
-                // index.
+                // Some damage goes unnoticed: the state hash covers neither the last index nor the
+                // error messages that sessions store.
                 assertThat(other.stateHash()).as("seed " + SEED).isEqualTo(before);
             } catch (UnreadableSnapshotException e) {
                 refused++;

@@ -28,8 +28,8 @@ final class StoreFixture {
     }
 
     /**
-     * Returns the message of a rejection with this reason. The request must not have changed
-     * anything.
+     * Applies a request, and asserts that the store rejects it with this reason and stays
+     * unchanged. Returns the message of the rejection.
      */
     String rejection(Refusal reason, Request request) {
         long before = store.stateHash();

@@ -373,8 +373,8 @@ final class ClusterTest {
     }
 
     /**
-     * The peer's next ping waits behind its large frame. If the node stayed silent, the peer would
-     * reconnect.
+     * While a peer sends a large frame, its pings cannot get through. The node must still answer,
+     * or the peer would reconnect.
      */
     @Test
     void aPeerHearsThatItsLargeFrameIsStillArriving() throws Exception {

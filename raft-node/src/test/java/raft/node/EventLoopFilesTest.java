@@ -17,8 +17,8 @@ import raft.client.Result;
 import java.nio.file.Path;
 
 /**
- * The event loop never waits for a disk. The Flight Recorder recording covers the whole process, so
- * no other test may run at the same time.
+ * Checks that the event loop leaves the syncing of files to the storage thread. Flight Recorder
+ * records the whole process, so no other test may run at the same time.
  */
 @Tag("cluster")
 @Timeout(120)

@@ -62,7 +62,7 @@ final class HostileClientsTest {
         assertThat(cluster.status("n1").role().name()).isEqualTo("LEADER");
     }
 
-    /** Each of these clients costs a few kilobytes and no thread. */
+    /** A client that announces a large frame but never sends it must cost little memory. */
     @Test
     void announcedButUnsentFramesAreNotAllocated() throws Exception {
         cluster = TestCluster.start(folder, 1);
@@ -88,7 +88,7 @@ final class HostileClientsTest {
         }
     }
 
-    /** The requests have 150 MiB in total. The node holds at most 12 MiB of them at a time. */
+    /** 75 clients each send most of a 2 MiB request. The node buffers at most 12 MiB at a time. */
     @Test
     void clientsThatStopInTheMiddleOfALargeRequestGiveWayToOthers() throws Exception {
         cluster = TestCluster.start(folder, 1);
@@ -111,7 +111,7 @@ final class HostileClientsTest {
                             Bytes.ofText("k"), Bytes.wrap(new byte[Limits.VALUE_BYTES_MAX]));
             assertThat(good.call(large, CALL_MILLIS)).isInstanceOf(Reply.Ok.class);
             assertThat(usedBytes() - before).isLessThan(60L << 20);
-            cluster.await("end of all slow clients but the last", () -> closedSlowCount() > 60);
+            cluster.await("closing of most slow clients", () -> closedSlowCount() > 60);
         } finally {
             for (Socket socket : slow) {
                 socket.close();
@@ -145,7 +145,9 @@ final class HostileClientsTest {
         return new Request.Put(Bytes.ofText("k" + i), Bytes.ofText("v"));
     }
 
-    /** Returns random bytes, or a valid beginning that was then damaged, truncated or repeated. */
+    /**
+     * Returns random bytes, or a hello and requests that may be truncated and have flipped bits.
+     */
     private static byte[] bytes(SplittableRandom random) {
         if (random.nextInt(3) == 0) {
             byte[] noise = new byte[random.nextInt(1, 2000)];

@@ -84,7 +84,7 @@ final class LimitsTest {
             ByteBuffer first = ClientCodec.encodeCall(1, new Request.Get(Bytes.ofText("k")));
             ByteBuffer second = ClientCodec.encodeCall(2, new Request.Get(Bytes.ofText("k")));
             // Send the first request and the start of the second in one write. The first answer
-            // then proves that this start has arrived.
+            // then proves that the node has received a part of the second request.
             busy.write(ByteBuffer.allocate(100).put(first).put(second.slice(0, 5)));
             assertThat(busy.answer().id()).isEqualTo(1);
             try (RawClient newcomer = connect()) {

@@ -25,7 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Checks the exit statuses and the last lines of the process. */
+/** Checks the exit status and the output of a node's process. */
 @Tag("cluster")
 @Timeout(60)
 final class MainTest {

@@ -104,7 +104,8 @@ final class MembershipTest {
         assertThat(admin(new Admin.AddLearner(removed, cluster.address(removed))))
                 .isEqualTo(new Result.Done());
         cluster.await(
-                "its return", () -> cluster.status(removed).standing() == Status.Standing.LEARNER);
+                "return of the removed node",
+                () -> cluster.status(removed).standing() == Status.Standing.LEARNER);
         cluster.awaitConvergence();
     }
 
@@ -128,9 +129,9 @@ final class MembershipTest {
     }
 
     /**
-     * While a node is down, another one is removed, added again with an empty disk, and becomes the
-     * leader. The returning node must follow this leader, because only the leader can tell it about
-     * that change.
+     * While node A is down, node B is removed and added again with an empty disk. Then B becomes
+     * the leader. When A returns, it must follow B, because only the leader can tell A that B was
+     * replaced.
      */
     @Test
     void aNodeThatWasAwayFollowsALeaderThatWasReplacedMeanwhile() throws Exception {
@@ -167,8 +168,8 @@ final class MembershipTest {
     }
 
     /**
-     * A node that waits to be added never learns that another one was replaced. So it must accept
-     * that node with a new data directory.
+     * A node that waits to be added does not learn that a member was replaced. So it must accept
+     * that member even though the member's data directory is new.
      */
     @Test
     void aNodeThatWaitsIsAddedByALeaderThatWasReplacedMeanwhile() throws Exception {

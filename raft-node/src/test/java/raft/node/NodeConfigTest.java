@@ -60,7 +60,10 @@ final class NodeConfigTest {
     void everyBadSettingIsNamedInOneSentence() {
         assertBad("RAFT_NODE_ID", "", "RAFT_NODE_ID is not set, see --help");
         assertBad("RAFT_NODE_ID", "a b", "RAFT_NODE_ID must be 1 to 64 letters");
-        assertBad("RAFT_NODE_ID", "n9", "RAFT_MEMBERS does not name this node, n9: [n1, n2, n3]");
+        assertBad(
+                "RAFT_NODE_ID",
+                "n9",
+                "RAFT_MEMBERS does not name this node (n9), only [n1, n2, n3]");
         assertBad(
                 "RAFT_LEASE_DRIFT_PERCENT",
                 "fast",

@@ -75,7 +75,7 @@ final class PeerIdentitiesTest {
 
     /**
      * A leader with a new data directory may have been added again while this node was away. This
-     * node needs the leader's log to learn that.
+     * node can learn that only from the leader's log, so it must answer the leader.
      */
     @Test
     void answersToALeaderMayGoToAnyDataDirectory() {

@@ -74,7 +74,10 @@ final class ReadsTest {
                 .isEqualTo(new Result.Found(Bytes.ofText("new")));
     }
 
-    /** A lease relies on clocks. Without a lease, a leader asks a majority for each read. */
+    /**
+     * Leases are off by default, because they rely on clocks. Without a lease, a leader asks a
+     * majority for each read.
+     */
     @Test
     void leaseReadsAreOffByDefaultAndNeedAMajorityLikeAllOthers() throws Exception {
         cluster = TestCluster.start(folder, 3);
@@ -89,7 +92,7 @@ final class ReadsTest {
                     cluster.kill(id);
                 }
             }
-            // A lease of one election timeout would still be valid now.
+            // If leases were on, the leader's lease would still be valid now.
             assertThat(ask(client, new Request.Get(X, Consistency.LEASE)))
                     .isInstanceOf(Reply.Refused.class);
             assertThat(ask(client, new Request.Get(X, Consistency.STALE)))

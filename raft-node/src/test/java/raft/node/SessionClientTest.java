@@ -36,7 +36,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntPredicate;
 
-/** Checks that each write runs exactly once, whatever is lost on the way. */
+/** Checks that no write runs twice, even if answers, sessions or the leader are lost. */
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(120)
 final class SessionClientTest {

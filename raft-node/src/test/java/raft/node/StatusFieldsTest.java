@@ -22,14 +22,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks with real nodes that the status has the fields listed below, for operators, the shell and
- * the harness.
+ * Checks that the status of real nodes has the fields listed below. Operators, the shell and the
+ * harness rely on these fields.
  */
 @Timeout(60)
 final class StatusFieldsTest {
     /**
-     * Paths of fields that every node reports. A dot leads into an object, "[]" into any element of
-     * an array.
+     * Paths of fields that do not depend on the node's role. A dot leads into an object, "[]" into
+     * any element of an array.
      */
     private static final List<String> EVERYWHERE =
             List.of(
@@ -133,7 +133,8 @@ final class StatusFieldsTest {
 
     /**
      * Checks Prometheus' text format 0.0.4. The lines of a metric are together and follow its type.
-     * Names and escapes are valid. Histograms are cumulative up to +Inf, which equals the count.
+     * Names and escapes are valid. A histogram's buckets are cumulative, and its +Inf bucket equals
+     * its count.
      */
     @Test
     void everyNodesMetricsHaveThePrometheusFormat() throws Exception {
@@ -149,7 +150,7 @@ final class StatusFieldsTest {
         }
     }
 
-    /** A strict parser that accepts only what the grammar allows. */
+    /** A strict parser for Prometheus' text format. */
     private static final class Exposition {
         private static final Pattern SAMPLE =
                 Pattern.compile(
@@ -230,7 +231,7 @@ final class StatusFieldsTest {
         }
     }
 
-    /** Collects the paths of all fields in a document. Fails if it is not valid JSON. */
+    /** Collects the paths of all fields in a JSON document. */
     private static final class JsonPaths {
         private final String text;
         private final Set<String> all = new HashSet<>();

@@ -159,7 +159,7 @@ final class TlsTest {
         assertRefused(address, stranger);
         cluster.await(
                 "log line about the refusal",
-                () -> cluster.log().contains("no certificate that an authority of tls-ca"));
+                () -> cluster.log().contains("no certificate that an authority in tls-ca"));
     }
 
     @Test
@@ -188,7 +188,7 @@ final class TlsTest {
         cluster = TestCluster.start(folder, 2, id -> id.equals("n1") ? n1 : n2);
         cluster.await(
                 "both refuse",
-                () -> cluster.log().contains("is not signed by an authority of tls-ca"));
+                () -> cluster.log().contains("is not signed by an authority in tls-ca"));
         assertThat(cluster.status("n1").leader()).isNull();
     }
 
@@ -213,7 +213,7 @@ final class TlsTest {
         }
     }
 
-    /** One authority signs the certificates of both nodes and clients. */
+    /** Clients and nodes share one authority, so a valid signature must not be enough here. */
     @Test
     void aClientIsRefusedOnThePeerPort() throws Exception {
         cluster = TestCluster.start(folder, 1, id -> unchecked(id, id));
@@ -223,7 +223,10 @@ final class TlsTest {
                 .isEqualTo("its certificate does not name node n2");
     }
 
-    /** A leader may have been added by an entry that a follower does not have yet. */
+    /**
+     * A follower must accept an unknown node, because that node may be the leader. The follower may
+     * still lack the entry that added the leader to the cluster.
+     */
     @Test
     void aNodeThatIsNotAMemberYetIsLetIn() throws Exception {
         cluster = TestCluster.start(folder, 1, id -> unchecked(id, id));
@@ -344,14 +347,14 @@ final class TlsTest {
         assertNotConnected(
                 port,
                 credentials(other.issue("x", "x", 1)),
-                "its certificate is not signed by an authority of tls-ca");
+                "its certificate is not signed by an authority in tls-ca");
         assertNotConnected(
                 port,
                 credentials(
                         new TestCertificates(
                                         Files.createDirectory(folder.resolve("namesake")), "ca")
                                 .issue("x", "x", 1)),
-                "its certificate is not signed by an authority of tls-ca");
+                "its certificate is not signed by an authority in tls-ca");
         assertNotConnected(
                 port, credentials(authority.issue("old", "old", -1)), "it refuses our cert");
         assertNotConnected(port, null, "it speaks TLS only");

@@ -29,8 +29,8 @@ final class PeerFuzzTest {
         int refusals = 0;
         for (int round = 0; round < ROUNDS; round++) {
             ByteBuffer body = random.nextBoolean() ? noise(random) : mutated(random);
-            // The type may be unknown. No checksum is verified here, as if a peer with a bug had
-            // sent a correct one.
+            // The frame type may be unknown. This test bypasses the checksum, because a buggy peer
+            // can send garbage with a correct checksum.
             Frame frame = new Frame(random.nextInt(30), body);
             try {
                 PeerCodec.decode(new Frame(frame.type(), body.duplicate()));
@@ -54,7 +54,7 @@ final class PeerFuzzTest {
         ByteBuffer lie = ByteBuffer.allocate(40).putInt(24, Integer.MAX_VALUE);
         ByteBuffer longEntry = ByteBuffer.allocate(60).putInt(24, 1).putLong(28, 1);
         longEntry.putLong(36, 1).put(44, (byte) 1).putInt(45, Integer.MAX_VALUE);
-        refusedWithoutAllocating(lie, Integer.MAX_VALUE + " entries announced");
+        refusedWithoutAllocating(lie, "announces " + Integer.MAX_VALUE + " entries");
         refusedWithoutAllocating(longEntry, "the content is longer than its frame");
     }
 

@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
-/** A disk in memory. It records all operations in order and fails on request. */
+/**
+ * A disk in memory. It records writes, syncs and some other operations in order. Tests can make it
+ * fail.
+ */
 final class MemoryDisk implements Disk {
     final TreeMap<String, byte[]> files = new TreeMap<>();
     final List<String> operations = new ArrayList<>();
@@ -20,13 +23,16 @@ final class MemoryDisk implements Disk {
     /** Maximum size of all files together. */
     long sizeBytesMax = Long.MAX_VALUE;
 
-    /** Fails every write, even in place, like a full file system that copies on write. */
+    /**
+     * Fails every write, even one that only overwrites existing bytes, like a full copy-on-write
+     * file system.
+     */
     boolean noSpaceAtAll;
 
     /** Runs once, before the next rename. */
     Runnable beforeRename = () -> {};
 
-    /** Size of the largest single read from a snapshot. */
+    /** Size of the largest single read. Reads of a whole log segment do not count. */
     int largestReadBytes;
 
     MemoryDisk copy() {

@@ -65,7 +65,8 @@ final class SnapshotStoreTest {
     @Test
     void entryThatASnapshotOfAnEarlierTermReplacedIsNotLost() throws Exception {
         Wal.Opened opened = open(disk);
-        // Each entry needs its own segment, so the replaced entry is deleted with its file.
+        // The two entries are too large to share a segment, so the segment with the replaced
+        // entry can be deleted.
         opened.wal().append(List.of(hardState(3, "n2"), append(entry(1, 3, 3000))));
         opened.wal().sync();
         save(opened, 5, 2);
@@ -153,7 +154,7 @@ final class SnapshotStoreTest {
         List<LogWrite> writes = new ArrayList<>(fill(opened.wal()));
         Snapshot snapshot = save(opened, 40, 1);
         writes.add(new LogWrite.StartAfter(40, 1, false));
-        // Open the log twice: the first start writes what the second one must find.
+        // Open the log twice: the first start writes the StartAfter record, the second reads it.
         assertThat(open(disk).recovered()).isEqualTo(meaning(writes, snapshot));
         assertThat(open(disk).recovered()).isEqualTo(meaning(writes, snapshot));
     }

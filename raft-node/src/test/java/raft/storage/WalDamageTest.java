@@ -94,7 +94,7 @@ final class WalDamageTest {
             assertIsRepaired(damaged, records.subList(0, hit));
         } else if (file.equals(FIRST)) {
             // The damage is in the unused part after the last record. Such a byte should be zero,
-            // so the rest of the file is not trusted either.
+            // so recovery trusts nothing after it and drops the second segment.
             assertIsRepaired(damaged, records.subList(0, 3));
         } else {
             assertGoesOn(damaged, records);
@@ -208,8 +208,8 @@ final class WalDamageTest {
 
     @Test
     void bytesAfterATornTailNeverComeBack() throws Exception {
-        // Record 2 has lost a sector, but 3 and 4 of the same batch reached the disk. The new
-        // record 2 has the same size, so the old records 3 and 4 would follow it directly.
+        // Entry 1 has lost a sector, but entries 2 and 3 of the same batch reached the disk. The
+        // new entry 1 has the same size, so the old entries 2 and 3 would follow it directly.
         MemoryDisk torn = new MemoryDisk();
         Wal wal = open(torn).wal();
         wal.append(List.of(hardState(1, "n1")));
@@ -232,9 +232,8 @@ final class WalDamageTest {
 
     @Test
     void aDamagedRecordBeforeAnotherBatchIsNoticedEvenIfItLooksUnwritten() throws Exception {
-        // Record 4 is the first one in the second segment, and all of it is gone. The file "mark"
-        // is outdated, as after a power loss. So only the records after it show that something was
-        // lost.
+        // The first record of the second segment is overwritten with zeros. The file "mark" is
+        // outdated, as after a power loss. So only the later records show that something was lost.
         MemoryDisk damaged = disk.copy();
         damaged.files.put(Mark.FILE, bytes(new MarkedAtStart().disk, Mark.FILE));
         Place place = places.get(3);
@@ -255,7 +254,8 @@ final class WalDamageTest {
 
     @Test
     void staleDataInRecycledDiskBlocksIsIgnored() throws Exception {
-        // The unused part of a short log contains records of another log, with a different salt.
+        // The unused part of a short log contains records of another log. Their checksums are
+        // not valid here, because each segment mixes its own random salt into them.
         MemoryDisk recycled = new MemoryDisk();
         Wal wal = open(recycled).wal();
         wal.append(List.of(hardState(1, "n1")));

@@ -168,7 +168,7 @@ final class WalTest {
         assertThat(open(disk).recovered().entries()).hasSize(2);
     }
 
-    /** The thread that prepares spare segments may have been asked twice. */
+    /** Another thread may prepare a second spare segment while the first one is being renamed. */
     @Test
     void preparingASpareDoesNotHarmTheOneThatIsBeingRenamed() throws Exception {
         Wal wal = open(disk).wal();
@@ -221,7 +221,10 @@ final class WalTest {
         assertThat(open(disk).recovered()).isEqualTo(meaning(writes));
     }
 
-    /** Java reports a full disk only in a message, which depends on the system. */
+    /**
+     * In Java, only the exception's message shows that a disk is full. That text depends on the
+     * operating system.
+     */
     @Test
     void aRealDiskSaysThatItIsFull() throws Exception {
         Path devices = Path.of("/dev");
@@ -265,7 +268,8 @@ final class WalTest {
     }
 
     /**
-     * After a failed fsync, the kernel treats the pages as clean, so another fsync does nothing.
+     * After a failed fsync, the kernel treats the pages as clean, so another fsync does nothing. A
+     * restarted node must therefore write its last batch again.
      */
     @Test
     void theLastBatchIsWrittenAndSyncedAgainBeforeItIsBuiltOn() throws Exception {

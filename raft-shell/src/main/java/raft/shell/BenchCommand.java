@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 /**
- * {@code ./raft dev bench}: measurements that anyone can repeat. The last line of each is a JSON
- * object.
+ * {@code ./raft dev bench}: measurements that anyone can repeat. Each subcommand prints a JSON
+ * object as its last line.
  */
 @Command(
         name = "bench",

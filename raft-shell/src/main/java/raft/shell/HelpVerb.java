@@ -34,14 +34,14 @@ final class HelpVerb implements Callable<Integer> {
              elect NODE     start an election        TIME TRAVEL (simulated clusters)
              snapshot NODE  compact its log           load RUN         open a recorded run
             DATA                                      step, back       move by one event
-             get put cas delete  single values        goto violation   or any event or time
+             get put cas delete  single values        goto TARGET      violation/event/time
              append incr add     list, counter, set   pending          what can happen next
-             enqueue dequeue     queue                deliver drop dup delay   a message
-             acquire release     lock                 branch, save     keep a moment or run
+             enqueue dequeue     queue                deliver, drop, dup or delay a message
+             acquire release     lock                 branch, save     name moment; save run
              workload NAME       background clients  SHELL
             EXPLAIN                                   tour [NAME]      guided tours
-             why [WHAT]     a violation or a state    wait, speed      pass or scale time
-             check          linearizable so far?      try, exit        allow an error; leave
+             why [WHAT]     a violation or a state    wait, speed      wait; set sim speed
+             check          linearizable so far?      try, exit        ignore failure; quit
             'help VERB' shows options and examples; 'help faults' lists all faults.
             """;
 
@@ -62,8 +62,13 @@ final class HelpVerb implements Callable<Integer> {
             case "" -> out.print(SCREEN);
             case "workloads" -> HelpTopics.workloads().forEach(out::println);
             case "try" ->
-                    out.println("try COMMAND runs a command. A script continues if it fails.");
-            case "exit" -> out.println("exit, or Ctrl-D, stops the cluster and leaves the shell.");
+                    out.println(
+                            "try COMMAND runs a command. If the command fails, the script"
+                                    + " continues.");
+            case "exit" ->
+                    out.println(
+                            "exit, or Ctrl-D, leaves the shell and stops the cluster that it"
+                                    + " started.");
             default -> HelpTopics.command(spec, words, "verb", "'help' lists all verbs").usage(out);
         }
         return 0;

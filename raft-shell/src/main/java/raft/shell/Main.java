@@ -121,8 +121,8 @@ public final class Main implements Runnable {
     }
 
     /**
-     * Creates only the commands that these words need, because creating all of them takes longer
-     * than most commands run. For {@code --help}, their names and descriptions are enough.
+     * Creates only the commands that these arguments need, because creating all of them takes
+     * longer than most commands run. For {@code --help}, their names and descriptions are enough.
      */
     static CommandLine commandLine(Session session, String[] words) {
         String first = words.length == 0 ? "" : words[0];
@@ -199,7 +199,8 @@ public final class Main implements Runnable {
         enterMixins(commandLine, session);
         commandLine.setHelpFactory(HelpText::new);
         commandLine.setHelpSectionKeys(HelpText.SECTIONS);
-        // Errors are wrapped only on a terminal, so that programs get one line per sentence.
+        // Outside the interactive shell, keep error messages on one line, for scripts that read
+        // them.
         return withRules(
                 commandLine,
                 session::columns,
@@ -239,7 +240,8 @@ public final class Main implements Runnable {
                 });
         commandLine.setExecutionExceptionHandler(
                 (problem, failing, result) -> {
-                    // Some verbs convert a word themselves, because it can have several types.
+                    // Some commands convert an argument themselves, so conversion errors also
+                    // arrive here.
                     if (problem instanceof UsageException
                             || problem instanceof CommandLine.TypeConversionException) {
                         complain(failing, String.valueOf(problem.getMessage()), sentence);

@@ -25,7 +25,10 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Values for tab completion in the shell, by the label of an argument, such as NODE. */
+/**
+ * Provides the values for tab completion in the shell. An argument's label, such as NODE, decides
+ * which values are offered.
+ */
 public final class Names {
     private static final int RUNS_MAX = 50;
 

@@ -32,8 +32,8 @@ import java.util.List;
         description = "Drive and break a cluster by hand, or run a script.",
         footer = {
             "",
-            "A script stops at the first error and returns its exit status. After 'try VERB', it"
-                    + " continues even if the verb fails.",
+            "A script stops at the first command that fails, with that command's exit status."
+                    + " Put 'try' before a command to ignore its errors.",
             "",
             "Examples:",
             "  ./raft shell",
@@ -97,7 +97,10 @@ final class ShellCommand extends Verb {
         }
     }
 
-    /** Returns whether an event reports a problem. Scripts print only these events. */
+    /**
+     * Returns whether an announcement of the session reports a problem. Scripts print no other
+     * announcements.
+     */
     private static boolean isComplaint(String line) {
         return line.contains("record") || line.contains("INVARIANT") || line.contains("failed");
     }
@@ -135,8 +138,8 @@ final class ShellCommand extends Verb {
                 .system(true)
                 .dumb(true)
                 .jni(false)
-                // JLine would ask the terminal for this feature and, while it waits for the
-                // answer, discard what the user has already typed.
+                // Otherwise JLine asks the terminal whether it supports grapheme clusters, and
+                // discards what the user has typed while it waits for the answer.
                 .graphemeCluster(false)
                 .build();
     }

@@ -91,8 +91,8 @@ final class Suggestions {
     private Suggestions() {}
 
     /**
-     * Returns subcommands or options that begin with the word or are at most two typing errors
-     * away, nearest first.
+     * Returns up to {@link #MOST} subcommands or options that begin with the word or are spelled
+     * similarly. The most similar one comes first.
      *
      * @param word the word that the user typed
      */
@@ -117,7 +117,7 @@ final class Suggestions {
             // Do not suggest 'clean', which deletes containers.
             return List.of();
         }
-        // One typing error in a short word, two in a longer one; the start of a name counts too.
+        // Allow one typo in a short word, and two in a longer one.
         int slips = word.length() < 4 ? 1 : 2;
         return names.stream()
                 .filter(name -> distance(word, name) <= slips || begins(word, name))
@@ -157,7 +157,7 @@ final class Suggestions {
         return cost[one.length()][other.length()];
     }
 
-    /** Returns the sentence that names the unknown word. */
+    /** Returns the error message for the first unmatched word. */
     static String unknown(CommandLine command, List<String> unmatched) {
         String word = unmatched.getFirst();
         String path = command.getCommandSpec().qualifiedName(" ");

@@ -25,7 +25,8 @@ import java.util.Map;
         description = "Take a guided tour, or list all tours.",
         footer = {
             "",
-            "A tour replaces the current cluster with a simulated one, which stays up.",
+            "A tour replaces the current cluster with a simulated one. You can keep using that"
+                    + " cluster after the tour.",
             "",
             "Examples:",
             "  tour",

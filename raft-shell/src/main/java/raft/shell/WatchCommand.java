@@ -108,8 +108,8 @@ final class WatchCommand extends Verb {
     }
 
     /**
-     * Waits until all nodes of a cluster have started, because a node that starts later would not
-     * be shown.
+     * Waits up to {@link #START_SECONDS} seconds for all nodes of a cluster to start. A node that
+     * starts later is not shown.
      */
     private static void awaitAllNodes(String run) throws InterruptedException {
         for (int i = 0; i < START_SECONDS; i++) {
@@ -143,9 +143,7 @@ final class WatchCommand extends Verb {
         return running.getFirst();
     }
 
-    /**
-     * Returns the id of the running cluster that the user means, or null if it is a recorded run.
-     */
+    /** Returns the id of the running cluster that the user means, or null if there is none. */
     private @Nullable String runningCluster(String word) throws IOException {
         if (word.matches("-?[0-9]+")) {
             return null;

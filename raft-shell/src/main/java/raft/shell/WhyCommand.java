@@ -112,7 +112,7 @@ public final class WhyCommand implements Callable<Integer> {
                             .findFirst()
                             .orElse(null);
             CampaignFolder.Newest searched = CampaignFolder.newestFailure(histories.root());
-            // A search records no history, which --model and --save need.
+            // --model and --save need a history, but 'sim run' records none.
             if (searched != null
                     && model == null
                     && save == null
@@ -172,8 +172,8 @@ public final class WhyCommand implements Callable<Integer> {
                 printJson(failures, why, context);
             } else {
                 print(failures, why, context);
-                // The story replays the run with its recorded model, so skip it for another model's
-                // violation.
+                // printStory replays the run with the recorded model. Skip it if the violation was
+                // found with another model.
                 boolean isRecorded =
                         why == null || model == null || model.equals(history.header().model());
                 if (!isRecorded || !printStory(files)) {
@@ -201,7 +201,7 @@ public final class WhyCommand implements Callable<Integer> {
             histories.out().println(JsonMapper.shared().writeValueAsString(object));
             return Outcome.VIOLATION.exitStatus();
         }
-        say("The newest violation is seed " + failure.seed() + " of a search. Repeating it:");
+        say("The newest violation is from 'sim run', seed " + failure.seed() + ". Repeating it:");
         histories.out().println(failure.repeat());
         histories.out().println();
         List<String> words = LineWords.commands(failure.repeat()).getFirst();
@@ -210,7 +210,7 @@ public final class WhyCommand implements Callable<Integer> {
         again.setErr(histories.err());
         int status = again.execute(words.subList(1, words.size()).toArray(String[]::new));
         String requirement = RaftRules.requirement(failure.rule());
-        // The user may have fixed the program since the search.
+        // The repeated run may pass, because the user may have fixed the program in the meantime.
         if (status == ExitStatus.VIOLATION && !requirement.isEmpty()) {
             histories.out().println();
             say(requirement);
@@ -261,7 +261,10 @@ public final class WhyCommand implements Callable<Integer> {
         return verdict.exitStatus();
     }
 
-    /** Checks the file itself, because its index leaves out unreadable lines. */
+    /**
+     * Checks the history file. Its {@link HistoryIndex} is not used, because the index leaves out
+     * unreadable lines.
+     */
     private Verdict judged(Path file) {
         try {
             // Opening the index has already printed the warnings.
@@ -385,7 +388,7 @@ public final class WhyCommand implements Callable<Integer> {
             histories.out().println("How it came about, newest first:");
             StoryView.lines(story, histories.width()).forEach(histories.out()::println);
             histories.out().println();
-            say("To look around there, start './raft' and type:");
+            say("To explore this run, start './raft' and type:");
             histories.out().println("  load " + ShortPath.argument(files.folder()));
             return true;
         } finally {
@@ -438,7 +441,7 @@ public final class WhyCommand implements Callable<Integer> {
             }
             words.append("\n* operations in the whole history: ")
                     .append(files.results().path("operations").asLong(0));
-            words.append("\n* again: `")
+            words.append("\n* to run it again: `")
                     .append(files.test().path("repeat").asString("?"))
                     .append("`\n");
         }

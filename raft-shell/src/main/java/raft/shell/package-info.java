@@ -1,7 +1,7 @@
 /**
  * Commands, each defined once for the command line and the prompt.
  *
- * <p>Must not know: the Docker client library, Raft's internals.
+ * <p>Must not depend on the Docker client library or on Raft's internals.
  */
 @NullMarked
 package raft.shell;

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Truncated or damaged runs, runs of another version, and full disks. Every command must report the
- * problem in one sentence and show what is still readable.
+ * Truncated or damaged runs, runs of another version, and full disks. The commands must describe
+ * problems without a stack trace, and show what is still readable.
  */
 final class BadHistoriesTest {
     private static final Path BAD = Path.of("../histories/corpus/bad/stale-read.jsonl");

@@ -161,7 +161,7 @@ final class Browser implements AutoCloseable {
         return new Actions(driver);
     }
 
-    /** Waits until an expression is true, and checks it in every frame. */
+    /** Waits until a JavaScript expression is true. */
     void until(String expression) {
         driver.executeAsyncScript(
                 "const done = arguments[arguments.length - 1]; (function look() { if ("

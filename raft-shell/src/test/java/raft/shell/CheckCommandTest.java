@@ -71,7 +71,7 @@ final class CheckCommandTest {
         return Files.writeString(folder.resolve(name), text);
     }
 
-    /** Uses the example class in docs/checker.md, which may have at most 20 lines. */
+    /** Uses the example class in docs/checker.md. The class may have at most 20 lines. */
     @Test
     void usesACustomModelFromAJar() throws IOException {
         String document = Files.readString(Path.of("../docs/checker.md"));
@@ -123,8 +123,8 @@ final class CheckCommandTest {
     }
 
     /**
-     * The folder of a run stands for its history. Any other folder stands for all histories in it,
-     * in every format.
+     * In a run's folder, the command checks only the run's history. In any other folder, it checks
+     * all histories, in every format.
      */
     @Test
     void checksAllHistoriesInAFolder() throws IOException {

@@ -12,7 +12,7 @@ import raft.shell.command.DurationOption;
 import java.io.StringWriter;
 import java.time.Duration;
 
-/** A mistyped command gives one clear sentence on standard error and status 254. */
+/** A mistyped command prints a short message on standard error and exits with status 254. */
 final class CommandLineTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -36,7 +36,8 @@ final class CommandLineTest {
                 "test --concurrency 0 | --concurrency must be between 1 and 1000",
                 "test --workload bank | unknown workload 'bank'",
                 "test --workload set:keys | a workload's option is NAME=VALUE, not 'keys'",
-                "test --workload set:hot=101 | option hot is a number from 0 to 100, not '101'",
+                "test --workload set:hot=101 | option hot must be a number from 0 to 100, not"
+                        + " '101'",
                 "test --workload set:cold=1 | a workload has no option 'cold'",
                 "test --cluster mars | expected one of [DOCKER, SIM]",
                 "test --bug Q9 | unknown planted bug 'Q9'",

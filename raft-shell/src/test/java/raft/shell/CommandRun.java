@@ -59,10 +59,10 @@ final class CommandRun {
     }
 
     /**
-     * Runs {@code test} with these options and returns its results. It must leave no container
-     * behind. It runs in this JVM, which saves several seconds of processor time.
+     * Runs {@code test} with these options and returns its results. Checks that no container is
+     * left behind. The command runs in this JVM, which saves several seconds of processor time.
      *
-     * @param status the exit status that it must have
+     * @param status the expected exit status
      * @param more options that may contain spaces
      */
     static JsonNode results(Path folder, int status, String options, String... more)
@@ -81,7 +81,7 @@ final class CommandRun {
 
     /**
      * Writes a plan that kills the only node after 500 ms and keeps it down until the workload
-     * ends. No client can overwrite a lost value, so the final reads are certain to miss it.
+     * ends. No client can then overwrite a lost value, so the final reads always show the loss.
      */
     static String killUntilTheEnd(Path folder, String node) throws IOException {
         String plan =
@@ -187,7 +187,7 @@ final class CommandRun {
         try {
             return out() + err();
         } catch (IOException e) {
-            return ""; // The last character is incomplete.
+            return ""; // The process is in the middle of writing a multi-byte character.
         }
     }
 

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 
 /** Rules for every command, including new ones. */
 final class CommandTreeTest {
-    /** Labels of arguments whose values completion cannot know. */
+    /** Labels of free-text arguments, which need no tab completion. */
     private static final Set<String> FREE =
             Set.of(
                     "N",

@@ -99,7 +99,10 @@ final class CompletionCommandTest {
         }
     }
 
-    /** picocli names the list of values after the label, so equal labels would share one list. */
+    /**
+     * In the script, picocli keeps an option's values in a variable named after the option's {@code
+     * paramLabel}. Two options with the same label would share that variable.
+     */
     @Test
     void optionsWithValuesHaveDifferentLabels() {
         checkLabels(Main.commandLine());

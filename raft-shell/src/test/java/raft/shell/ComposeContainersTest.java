@@ -22,7 +22,10 @@ import java.util.List;
 final class ComposeContainersTest {
     private static final Path EXAMPLE = CommandRun.HOME.resolve("docker/examples/compose");
 
-    /** The lab's own image has the Perl that the example needs. Debian's would need a registry. */
+    /**
+     * The example needs Perl. The lab's own image has Perl, so the test need not pull Debian's
+     * image from a registry.
+     */
     private static String image = "";
 
     @TempDir private Path folder;

@@ -18,7 +18,9 @@ import java.util.regex.Pattern;
 final class ContainerTerminalTest {
     private static final Pattern PROMPT = Pattern.compile("(n\\d) t(\\d+)>.*");
 
-    /** A busy machine may miss the election itself and see only its result. */
+    /**
+     * Matches "answers again as" too, because the shell may miss the election on a busy machine.
+     */
     private static final Pattern LEADER =
             Pattern.compile("(n\\d) (?:became|answers again as) leader in term (\\d+)");
 
@@ -73,8 +75,7 @@ final class ContainerTerminalTest {
                     "the line being typed, after a prompt with the new leader");
             terminal.press("Tab");
             terminal.press("Enter");
-            // The isolated node still names itself as leader, or none if it has stepped down
-            // already.
+            // The isolated node still reports itself as leader, unless it has stepped down.
             terminal.await(" the leader: ");
 
             terminal.line("heal");

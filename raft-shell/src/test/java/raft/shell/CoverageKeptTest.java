@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A simulated run saves its coverage in its folder. A search over many seeds also prints the total.
+ * A simulated run saves its coverage (the situations that it reached) in its folder. A search over
+ * many seeds also prints the total.
  */
 final class CoverageKeptTest {
     @TempDir private Path root;
@@ -69,12 +70,7 @@ final class CoverageKeptTest {
         long cameUp = situations.stream().filter(count -> count.asLong() > 0).count();
         assertThat(cameUp).isPositive();
         assertThat(ended.out())
-                .contains(
-                        "sometimes: "
-                                + cameUp
-                                + " of "
-                                + situations.size()
-                                + " situations came up");
+                .contains("rare situations: " + cameUp + " of " + situations.size() + " came up");
     }
 
     private static void check(JsonNode kept) {
@@ -88,7 +84,7 @@ final class CoverageKeptTest {
         return JsonMapper.shared().readTree(Files.readAllBytes(coverageFile()));
     }
 
-    /** Returns the only coverage file. The link "latest" must not add a second one. */
+    /** Returns the only coverage file. The search does not follow the link "latest". */
     private Path coverageFile() throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
             List<Path> found =

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Every command with the option {@code --output} must print JSON lines, and its tables must fit a
+ * Checks that commands print JSON lines with {@code --output json}, and that their tables fit a
  * narrow terminal.
  *
  * <p>Add each new command to this test, otherwise {@link #everyCommandIsHere} fails.

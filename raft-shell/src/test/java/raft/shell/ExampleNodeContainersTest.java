@@ -14,8 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Builds the Python example as its folder describes, and tests the image unchanged, like any user's
- * image.
+ * Builds the image of the Python example with {@code docker/examples/python/build}, and tests it
+ * like any user's image.
  */
 @Tag("containers")
 final class ExampleNodeContainersTest {
@@ -35,7 +35,7 @@ final class ExampleNodeContainersTest {
         Process building = new ProcessBuilder(build.toString(), IMAGE).start();
         String said = new String(building.getInputStream().readAllBytes());
         String failure = new String(building.getErrorStream().readAllBytes());
-        // The build needs an image registry or packages; skip the test without them.
+        // The build needs an image registry or apt to get Python. Skip the test if the build fails.
         assumeTrue(building.waitFor() == 0, failure);
         assertThat(said).startsWith(IMAGE + ", from ");
         try {
@@ -78,8 +78,8 @@ final class ExampleNodeContainersTest {
     }
 
     private JsonNode run(int status, String image, String time, String... faults) throws Exception {
-        // With this seed, half of the time is without faults. There are enough clients to keep the
-        // rate even if every request times out.
+        // With this seed, no fault is active for half of the run. There are enough clients to keep
+        // up the request rate even if every request times out.
         String options =
                 "--nodes 1 --seed 3151035 --rate 60 --concurrency 20 --image %s --time-limit %s";
         return CommandRun.results(folder, status, options.formatted(image, time), faults);

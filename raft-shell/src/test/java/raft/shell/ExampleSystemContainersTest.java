@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Builds and runs the system of docs/systems.md as that document describes. */
+/** Builds and tests the example store, as docs/systems.md describes. */
 @Tag("containers")
 final class ExampleSystemContainersTest {
     @TempDir private Path folder;
@@ -34,7 +34,8 @@ final class ExampleSystemContainersTest {
         String said = new String(build.getInputStream().readAllBytes());
         assertThat(build.waitFor()).as(said).isZero();
 
-        // With this seed, half of the time is without faults. There are enough clients to keep the
+        // With this seed, no fault is active for half of the run. There are enough clients to keep
+        // the
         // rate even if every request times out.
         String options = "--nodes 1 --seed 3151035 --rate 100 --concurrency 30 --time-limit ";
         JsonNode results =

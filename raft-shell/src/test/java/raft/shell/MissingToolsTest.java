@@ -19,7 +19,10 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** {@code .ci/get} downloads a missing JDK or Maven, here from a server in this test. */
+/**
+ * Tests {@code .ci/get}, which downloads a missing JDK or Maven. A local HTTP server provides the
+ * files.
+ */
 final class MissingToolsTest {
     private static final String MAVEN =
             "/org/apache/maven/apache-maven/3.9.16/apache-maven-3.9.16-bin.tar.gz";

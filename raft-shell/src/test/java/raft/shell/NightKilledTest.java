@@ -107,7 +107,7 @@ final class NightKilledTest {
         List<String> before = progress();
         assertThat(before).hasSizeBetween(1, 2);
         Path folder = folder();
-        assertThat(Files.readString(folder.resolve("index.html"))).contains("running for about");
+        assertThat(Files.readString(folder.resolve("index.html"))).contains("running (takes about");
 
         Process resumed = night();
         assertThat(resumed.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)).isTrue();
@@ -131,8 +131,8 @@ final class NightKilledTest {
         assertThat(xml.getElementsByTagName("testcase").getLength()).isEqualTo(2);
         assertThat(Files.readString(folder.resolve("index.html")))
                 .contains("<h1>1 of 1 combinations tested; ")
-                .doesNotContain("running for about");
-        // Every test has a complete run, even if the first attempt was killed.
+                .doesNotContain("running (takes about");
+        // Every test of the night has its results, even if its first attempt was killed.
         for (JsonNode one : done) {
             Path run = Path.of(one.path("run").asString());
             assertThat(run.resolve("results.json")).exists();

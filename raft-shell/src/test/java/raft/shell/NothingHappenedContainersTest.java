@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Faults that silently have no effect: tools that do nothing but report success, a clock that is
- * not changed, a killed node that a watchdog restarts. Such a run must not pass.
+ * Tests that a run does not pass if its faults silently have no effect. Here iptables only reports
+ * success, clocks do not change, and a watchdog restarts killed nodes.
  */
 @Tag("containers")
 final class NothingHappenedContainersTest {
@@ -37,7 +37,7 @@ final class NothingHappenedContainersTest {
         CommandRun.lines("docker", "image", "rm", "-f", IMAGE);
     }
 
-    /** Builds the usual image for faults, but iptables does nothing and no clock can be changed. */
+    /** Builds a variant of raftlab/net in which iptables and clock faults do nothing. */
     private void buildUselessNetImage() throws Exception {
         String net =
                 CommandRun.lines(
@@ -64,7 +64,7 @@ final class NothingHappenedContainersTest {
 
     @Test
     void runWhoseFaultsDidNothingIsNotValidAndNamesThem() throws Exception {
-        // This needs the usual image, which the first run on a machine builds.
+        // This needs the image raftlab/net, which the first run on a machine builds.
         buildUselessNetImage();
         CommandRun run =
                 CommandRun.test(

@@ -23,7 +23,7 @@ final class PlantedBugContainersTest {
     }
 
     /**
-     * Proves that the harness finds a real bug, planted by an edit of the node's source.
+     * Proves that the harness finds a bug that was planted in the node's source.
      *
      * <p>A stale read needs a new leader before the old one steps down. One partition does not
      * always cause that, so the leader is cut off repeatedly, until the live checker reports a

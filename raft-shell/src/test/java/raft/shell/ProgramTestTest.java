@@ -83,8 +83,8 @@ final class ProgramTestTest {
     }
 
     /**
-     * At a rate of 100, the run makes about 35 compare-and-sets. With only a few, it can happen
-     * that each of them expects a wrong value, and a run without a successful one is no evidence.
+     * At a rate of 100, the run makes about 35 compare-and-sets. At a much lower rate, all of them
+     * might fail, and the verdict would be "not enough evidence".
      */
     @Test
     void aCommandLineOfMaelstromWorksAsItIs() throws IOException {
@@ -98,7 +98,7 @@ final class ProgramTestTest {
         assertThat(test(words)).as(out + "\n" + err).isZero();
         assertThat(err.toString()).startsWith("1 process of store.py, real time:");
         assertThat(out.toString()).contains("VALID:").doesNotContain("sim run");
-        // Maelstrom counts from 0.
+        // Maelstrom numbers its nodes from 0.
         assertThat(folder.resolve("latest/nodes/n0/node.log")).exists();
     }
 
@@ -246,7 +246,7 @@ final class ProgramTestTest {
         Commands.execute(out, err, "sim", "replay", saved.toString(), "--bin", "sh " + program);
         assertThat(out.toString())
                 .as(err.toString())
-                .contains("as it was recorded")
+                .contains("the replay matches the recording")
                 .doesNotContain("NOT");
     }
 

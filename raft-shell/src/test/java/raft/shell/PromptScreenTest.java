@@ -122,7 +122,7 @@ final class PromptScreenTest {
         open(80, "xterm");
         type("u\tsim --nodes 3 --seed 7 --speed 0\r");
         await("is leader in term 1");
-        // In a list, the last name is completed.
+        // Tab completes the last node in a comma-separated list.
         type("partition n1,n\t");
         await(screen -> screen.contains("n2") && screen.contains("n3"), "the completions");
         type("2\r");

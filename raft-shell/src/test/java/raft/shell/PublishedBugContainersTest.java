@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.nio.file.Path;
 
-/** A bug of docs/track-record.md in published software is still found. */
+/** Checks that the lab still finds the Hazelcast bug that docs/track-record.md describes. */
 @Tag("containers")
 final class PublishedBugContainersTest {
     @TempDir private Path folder;

@@ -98,8 +98,8 @@ final class ReportInBrowserTest {
     }
 
     /**
-     * Returns the texts on the timeline from the start to this time, each with its vertical
-     * position.
+     * Returns the texts on the timeline from the start of the run to {@code micros}, each with its
+     * vertical position.
      */
     private String writtenUntil(long micros) {
         return String.valueOf(
@@ -115,8 +115,8 @@ final class ReportInBrowserTest {
     @Test
     void beforeTheFirstTermNoTermIsShown() {
         assertThat(writtenUntil(3_000_000)).containsPattern("\\bT1@").doesNotContain("T0@");
-        // Nodes are asked for their status once a second. Until the second answer, the report shows
-        // the first, from before any election.
+        // Nodes are asked for their status once a second. So at 0.5 s, the report still shows the
+        // initial status, from before any election.
         var label = Pattern.compile("(?:^|\\|)n1@(\\d+)").matcher(writtenUntil(500_000));
         assertThat(label.find()).isTrue();
         browser.value(

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures how fast the report of a run with 100,000 operations is in a real browser. With {@code
+ * Measures how fast a real browser draws a report of 100,000 operations. With {@code
  * -Draft.report=FILE}, it measures an existing report instead of a new one.
  */
 @Tag("browser")

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A search for seeds gives the same results on one machine and on several. */
+/** A search for failing seeds gives the same results on one machine and on several. */
 final class ShardsTest {
     @TempDir private Path folder;
 
@@ -47,7 +47,9 @@ final class ShardsTest {
         Commands.Ended first = search("first", "--shard", "1/2", "--no-shrink");
         Commands.Ended second =
                 search("second", "--shard", "2/2", "--no-shrink", "--print-results");
-        assertThat(second.status()).as("schedulers repeat a job that fails").isZero();
+        assertThat(second.status())
+                .as("the shard must exit with 0, or a job scheduler would repeat it")
+                .isZero();
         Files.writeString(folder.resolve("second.log"), second.out());
         assertThat(first.out()).doesNotContain("-----BEGIN");
 
@@ -55,7 +57,7 @@ final class ShardsTest {
         assertThat(merged.status()).as(merged.err()).isEqualTo(1);
         assertThat(findings(merged)).isEqualTo(findings(one)).anyMatch(l -> l.contains("seed "));
 
-        assertThat(merge("first").out()).contains("Shards without all results: 2/2.");
+        assertThat(merge("first").out()).contains("Missing or unfinished shards: 2/2.");
         Commands.Ended nothing = merge("nowhere");
         assertThat(nothing.status()).isEqualTo(254);
         assertThat(nothing.err()).contains("nowhere' has no results to merge");

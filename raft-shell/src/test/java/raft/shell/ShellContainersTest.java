@@ -37,7 +37,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The shell on real containers: typical commands, and failures of the shell, terminal and engine.
+ * The shell on real containers: typical commands, and failures of the shell, the terminal and the
+ * Docker engine.
  */
 @Tag("containers")
 final class ShellContainersTest {
@@ -170,7 +171,8 @@ final class ShellContainersTest {
     }
 
     /**
-     * Runs apart from other tests, because starting a cluster would remove the leftovers too early.
+     * Runs apart from other tests. If another test started a cluster, that would remove the killed
+     * shell's containers too early.
      */
     @Tag("apart")
     @Test

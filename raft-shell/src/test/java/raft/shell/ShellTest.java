@@ -162,8 +162,9 @@ final class ShellTest {
     }
 
     /**
-     * The shell announces two leaders, because the old one usually steps down before a user can
-     * type 'status'. A longer election timeout leaves time to look.
+     * When there are two leaders, the old one usually steps down before a user can type 'status'.
+     * So the shell announces the disagreement by itself. A longer election timeout leaves time to
+     * look.
      */
     @Test
     void twoLeadersAreAnnouncedAndLongTimeoutsLeaveTimeToLook() {
@@ -200,7 +201,10 @@ final class ShellTest {
         assertThat(out.toString()).contains("at #20,");
     }
 
-    /** {@link TourTest} checks every tour in a new session. */
+    /**
+     * Runs a tour twice in one session. {@link TourTest} does not cover this: it uses a new session
+     * for each tour.
+     */
     @Test
     void aTourIsTheSameAfterAnEarlierOne() {
         String name = "stale-leader";
@@ -277,7 +281,7 @@ final class ShellTest {
     }
 
     /**
-     * Another shell moves the link "latest" to its own run, but this shell shows its own history.
+     * The symbolic link "latest" points to the newest run, which here belongs to the other shell.
      */
     @Test
     void shellShowsItsOwnHistoryEvenIfAnotherStartedLater() {

@@ -31,7 +31,7 @@ final class SimRunTest {
         Commands.Ended why = commands.run("why");
         assertThat(why.status()).as(why.err()).isEqualTo(1);
         assertThat(why.out())
-                .startsWith("The newest violation is seed ")
+                .startsWith("The newest violation is from 'sim run', seed ")
                 .contains("VIOLATION after ", "How it came about, newest first:");
         assertThat(why.out().lines().count()).isLessThan(60);
     }
@@ -39,7 +39,8 @@ final class SimRunTest {
     @Test
     void interruptedSearchEndsAsIfItWereComplete() throws Exception {
         Path out = root.resolve("out.txt");
-        // A background job of a shell ignores SIGINT, and so would all processes that it starts.
+        // Reset the handling of SIGINT. If this test runs as a background job of a shell, the
+        // search would otherwise ignore the signal.
         List<String> search = new ArrayList<>(List.of("env", "--default-signal=INT"));
         search.addAll(
                 OwnProcess.command(

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Starts a nightly run and a search for seeds on a Swarm of two engines. One engine dies in the
- * middle. The verdicts must be the same as on a single machine.
+ * Starts a nightly run and a 'sim run' on a Swarm of two engines. One engine dies in the middle.
+ * The verdicts must be the same as on a single machine.
  */
 @Tag("containers")
 @Tag("apart")
@@ -59,7 +59,7 @@ final class SwarmContainersTest {
                 CommandRun.lines(CommandRun.HOME.resolve("raft") + "", "--version").getLast();
         String lab = "raftlab/lab:" + version.replaceFirst(".* ", "");
         manager = CommandRun.lines(SWARM, "up", lab).getLast();
-        // The two engines have their own copies now.
+        // The two engines now have their own copies of the image.
         CommandRun.lines("docker", "image", "rm", "-f", lab, BASE);
     }
 

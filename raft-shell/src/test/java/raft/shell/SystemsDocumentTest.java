@@ -19,7 +19,10 @@ import java.util.regex.Pattern;
 
 import javax.tools.ToolProvider;
 
-/** All Java in docs/systems.md comes from the example, which compiles without warnings. */
+/**
+ * All Java in docs/systems.md comes from the example FileStore.java, which compiles without
+ * warnings.
+ */
 final class SystemsDocumentTest {
     private static final Path HOME = CommandRun.HOME;
     private static final Path EXAMPLE = HOME.resolve("docker/examples/system/FileStore.java");

@@ -51,7 +51,7 @@ final class TerminalPicture {
                 .append("body{margin:" + MARGIN + "px;background:" + PAPER + "}")
                 .append("p{margin:0;white-space:pre;height:" + CELL_HEIGHT + "px;")
                 .append("font:16.6px/" + CELL_HEIGHT + "px 'DejaVu Sans Mono',monospace}")
-                // Some signs come from another font, whose characters are wider.
+                // Each cell has a fixed width, because some symbols come from a wider font.
                 .append("i{display:inline-block;font-style:normal;overflow:hidden;")
                 .append("vertical-align:top;height:100%;width:" + CELL_WIDTH + "px}</style>");
         for (String line : screen.split("\n", -1)) {
@@ -117,7 +117,7 @@ final class TerminalPicture {
         }
     }
 
-    /** Reads "5;N", a colour of the palette. */
+    /** Reads the codes "5;N", which select colour N of the 256-colour palette. */
     private static String colour(ArrayDeque<Integer> codes) {
         int palette = codes.remove();
         if (palette != 5) {

@@ -33,8 +33,8 @@ final class TestCommandContainersTest {
     }
 
     /**
-     * Both kinds of cluster run the same plan. They report and skip the faults that they do not
-     * support.
+     * The simulation and Docker run the same plan. Each skips the faults that it does not support,
+     * and reports them.
      */
     @Test
     void planSavedByOneKindOfClusterRunsOnTheOther() throws Exception {
@@ -61,7 +61,7 @@ final class TestCommandContainersTest {
         for (JsonNode results : List.of(simulated, back)) {
             JsonNode quota = results.get("faults").get(1);
             assertThat(quota.get("injected").asString()).isEqualTo("skipped");
-            assertThat(quota.get("injectEvidence").toString()).contains("share no processor");
+            assertThat(quota.get("injectEvidence").toString()).contains("no CPU to limit");
         }
         assertThat(real.get("faults").get(0).get("injected").asString()).isEqualTo("installed");
         assertThat(real.get("faults").get(2).get("injected").asString()).isEqualTo("installed");
@@ -133,7 +133,7 @@ final class TestCommandContainersTest {
         CommandRun.assertEachFaultIsProven(results);
     }
 
-    /** The most important checks must pass on every kernel. */
+    /** The most important checks of {@code doctor} must pass on every kernel. */
     @Test
     void machineWithAnEngineIsFit() {
         StringWriter out = new StringWriter();

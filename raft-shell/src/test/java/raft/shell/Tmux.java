@@ -98,7 +98,7 @@ final class Tmux implements AutoCloseable {
         return tmux("capture-pane", "-p", "-t", "raft", "-S", "-200");
     }
 
-    /** Returns the text on the screen with its colours, and all spaces. */
+    /** Returns the text on the screen with its colours. Lines keep their trailing spaces. */
     String colouredScreen() throws IOException, InterruptedException {
         return tmux("capture-pane", "-p", "-e", "-N", "-t", "raft").stripTrailing();
     }
@@ -107,7 +107,7 @@ final class Tmux implements AutoCloseable {
         tmux("resize-window", "-t", "raft", "-x", "" + columns, "-y", "" + rows);
     }
 
-    /** Returns the id of the process in the terminal. */
+    /** Returns the process id of the outer shell, which started {@code ./raft}. */
     long pid() throws IOException, InterruptedException {
         return Long.parseLong(tmux("list-panes", "-t", "raft", "-F", "#{pane_pid}").strip());
     }
@@ -130,7 +130,9 @@ final class Tmux implements AutoCloseable {
         return seen;
     }
 
-    /** Leaves the shell. Waits for the prompt, because only the prompt reacts to Ctrl-D. */
+    /**
+     * Leaves the lab's shell. Waits for the prompt first, because only the prompt reacts to Ctrl-D.
+     */
     void leave() throws IOException, InterruptedException {
         await(screen -> prompt(screen).endsWith(">"), "the prompt");
         press("C-d");

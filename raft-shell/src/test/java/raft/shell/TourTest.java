@@ -15,9 +15,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The output of each tour, word for word. Simulated time makes it the same on every machine. After
- * a change of the node or the simulation, {@code -Draft.golden.rewrite=true} updates the files;
- * read the difference.
+ * Compares the output of each tour of the shell with a golden file. Simulated time makes the output
+ * the same on every machine. After you change the node or the simulation, update the files with
+ * {@code -Draft.golden.rewrite=true} and review the diff.
  */
 final class TourTest {
     private static final Path GOLDEN = Path.of("src/test/resources/raft/shell/tours");

@@ -49,7 +49,7 @@ final class WatchContainerTerminalTest {
                     screen -> screen.matches("(?s).*requests +[1-9][0-9]*/s ok.*"),
                     "the requests of the other process");
             terminal.press("k");
-            terminal.await("can inject or explain faults");
+            terminal.await("can inject faults or run 'why'");
             terminal.press("q");
             terminal.await("LEFT 0");
             long before = successes(test);

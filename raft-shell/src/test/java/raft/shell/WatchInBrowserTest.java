@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The pictures of {@code watch} in the documentation, from a real terminal. */
+/** Runs {@code watch} in a real terminal and takes the pictures for the documentation. */
 @Tag("browser")
 @Tag("terminal")
 final class WatchInBrowserTest {
@@ -51,7 +51,7 @@ final class WatchInBrowserTest {
         Path page = folder.resolve("screen.html");
         String screen = terminal.colouredScreen();
         while (!screen.contains("▶")) {
-            // No message is on its way at this moment.
+            // Try again until the screen shows a message in flight.
             screen = terminal.colouredScreen();
         }
         Files.writeString(page, TerminalPicture.html(screen));

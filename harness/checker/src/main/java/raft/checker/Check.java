@@ -26,11 +26,12 @@ class Check {
      * How to check. The tests compare the verdicts of different options.
      *
      * @param traced whether to return a linearization
-     * @param firstWidth number of configurations that the first beam search keeps; 0 for the
-     *     default
+     * @param firstWidth how many configurations the first beam search keeps (see {@link
+     *     GeneralSearch}); 0 for the default
      * @param shapes whether to use the faster algorithm for the model's {@link Model.Shape}
      * @param ways the algorithms to use for registers
-     * @param confirms whether the general search must confirm what only the register search found
+     * @param confirms whether {@link GeneralSearch} must confirm a violation that only {@link
+     *     RegisterSearch} found
      * @param searches the searches to use
      */
     record Options(
@@ -81,7 +82,10 @@ class Check {
         }
     }
 
-    /** The searches that race; the tests also use each one alone. */
+    /**
+     * Which searches to run. With BOTH, the first answer counts. The tests also use each search
+     * alone.
+     */
     enum Searches {
         BREADTH,
         DEPTH,
@@ -99,7 +103,7 @@ class Check {
 
     private static final int GENERAL_BEAM = 256;
 
-    /** Time limit for the general search of a whole part if only the verdict is wanted. */
+    /** Time limit for the first attempt to confirm a violation, if no explanation is wanted. */
     private static final double QUICK_SECONDS = 0.1;
 
     private static final Accusation UNEXPLAINED =
@@ -234,7 +238,7 @@ class Check {
     /**
      * Returns the searches that can decide a part.
      *
-     * @param general whether to use only searches without shortcuts for the model
+     * @param general whether to use only searches that work for every model
      */
     List<Search> searches(Part part, boolean general) {
         List<Search> searches = new ArrayList<>();
@@ -255,7 +259,7 @@ class Check {
         return searches;
     }
 
-    /** A depth-first search that continues in its next turn. */
+    /** A depth-first search. Each call resumes where the previous one stopped. */
     final class Depth implements Search {
         private final Part part;
         private @Nullable DepthSearch search;
@@ -279,11 +283,11 @@ class Check {
      * <p>If the operations that contradict each other are known, no confirmation is needed. If only
      * the register search found the violation, the general search must find it too, because it uses
      * none of the reductions for registers. The whole part may be too hard for the general search,
-     * so it first checks the smallest sub-history that the explainer finds. If that is impossible,
-     * so is the whole part.
+     * so that search first checks the smallest sub-history that the explainer finds. If the
+     * sub-history is not linearizable, neither is the whole part.
      *
-     * <p>If that does not confirm the violation, the general search checks the whole part and
-     * decides.
+     * <p>If the sub-history does not confirm the violation, the general search checks the whole
+     * part and decides.
      */
     private Outcome confirmed(Race.Judged judgedPart, Impossible impossible) {
         Part part = judgedPart.part();

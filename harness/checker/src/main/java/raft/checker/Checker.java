@@ -9,24 +9,24 @@ import java.util.List;
 /**
  * Decides whether a history is linearizable. That is the case if there is one order of its
  * operations that explains every answer and respects real time: an operation that ended before
- * another began must come first. Operations that ended as {@code info} may be left out. Operations
- * that ended as {@code fail} are always left out, except for a cas that found another value; see
- * {@link Preparation}.
+ * another began must come first. Operations that ended as {@code info} (outcome unknown) may be
+ * left out. Operations that ended as {@code fail} are always left out, except for a cas that found
+ * another value; see {@link Preparation}.
  *
- * <p>The checker first uses the algorithm that fits the model and needs no search. Registers:
- * {@link Rejections}, then {@link UniqueValues}; {@link Texts} turns many key-value histories into
- * registers. Sets and lists: {@link Stages}. Counters: {@link Counters}. Queues: {@link Queues}.
- * Locks: {@link Locks}. A {@link Race} of two searches decides the rest: {@link DepthSearch}, and
- * {@link RegisterSearch} or {@link GeneralSearch}. The tests compare all of them with each other
- * and with brute force.
+ * <p>The checker first tries algorithms that need no search: {@link Rejections} and {@link
+ * UniqueValues} for registers, {@link Stages} for sets and lists, and {@link Counters}, {@link
+ * Queues} and {@link Locks} for their models. {@link Texts} turns many key-value histories into
+ * histories of registers. If these algorithms find no answer, {@link DepthSearch} runs in a {@link
+ * Race} against either {@link RegisterSearch} or {@link GeneralSearch}. The tests compare all these
+ * algorithms with each other and with brute force.
  */
 public final class Checker {
     private Checker() {}
 
     /**
      * Checks the operations of clients and ignores the events of faults. It never throws for a
-     * well-formed history, never runs out of memory, and ends at most 0.1 s after the budget's
-     * time.
+     * well-formed history, never runs out of memory, and returns soon after the budget's time is
+     * up.
      *
      * @throws IllegalArgumentException if the history is not well-formed: a completion without an
      *     invocation, two open invocations of one process, or a function that the model does not

@@ -14,13 +14,17 @@ enum Contradiction {
     WAS_WRITTEN_ONLY_LATER,
     /** A read or cas, the last write of its value, and a write between the two. */
     HAD_BEEN_OVERWRITTEN,
-    /** Two cas that both replaced the only write of a value. */
+    /** Two cas operations that both replaced a value that was written only once. */
     BOTH_TOOK_THE_SAME_VALUE,
     /**
-     * A cas in a cycle: its expected value can only come from its own result, through other cas.
+     * A cas in a cycle: its expected value can only come from its own result, through other cas
+     * operations.
      */
     COULD_ONLY_COME_FROM_ITSELF,
-    /** An operation, and a second one that must precede it but began after it had ended. */
+    /**
+     * Two operations. The second must take effect before the first, but began after the first had
+     * ended.
+     */
     ENDED_TOO_EARLY,
     /**
      * Two blocks a and b (see {@link UniqueValues}) must each come before the other. The operations
@@ -35,18 +39,20 @@ enum Contradiction {
     WAS_NEVER_ADDED,
     /** A read that has an element too often, and the appends of that element. */
     HOLDS_IT_TOO_OFTEN,
-    /** Two reads, neither of which extends the other. */
+    /** Two reads, where neither result is a prefix of the other. */
     DO_NOT_EXTEND_EACH_OTHER,
 
     // ---- counters
 
-    /** A read returned a number that no set of changes adds up to. */
+    /** An operation returned a total that no set of changes adds up to. */
     IS_NO_SUM,
-    /** A read missed changes that had ended before it began. */
+    /** An operation whose total lacks changes that had ended before the operation began. */
     COUNTS_TOO_FEW,
-    /** A read counted changes that had not begun when it ended. */
+    /** An operation whose total includes changes that began after the operation had ended. */
     COUNTS_TOO_MANY,
-    /** A read, and an earlier one that had counted more. */
+    /**
+     * An operation whose total lacks changes, and an earlier operation whose total included them.
+     */
     WENT_BACK,
 
     // ---- queues
@@ -55,14 +61,17 @@ enum Contradiction {
     WAS_NEVER_ENQUEUED,
     /** Two dequeues of one element. */
     WAS_TAKEN_TWICE,
-    /** Two enqueues, then the dequeue of the second element, and that of the first one or -1. */
+    /** The enqueue of a, the later enqueue of b, the dequeue of b, and the dequeue of a (or -1). */
     OVERTOOK,
-    /** A dequeue that found nothing, and the enqueues whose elements were there all the time. */
+    /**
+     * A dequeue that found nothing, and the enqueues whose elements kept the queue from being empty
+     * during that dequeue.
+     */
     WAS_NOT_EMPTY,
 
     // ---- locks
 
-    /** An acquire, the acquire of another holder, and its release or -1. */
+    /** An acquire, the acquire of another holder, and that holder's release (or -1). */
     WAS_HELD,
     /** A release by a process that did not hold the lock. */
     RELEASED_WITHOUT_HOLDING,

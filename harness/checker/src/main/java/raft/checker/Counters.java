@@ -15,14 +15,15 @@ import java.util.PriorityQueue;
 
 /**
  * Checks counters whose changes all have the same amount, without a search, in O(n log n). Counters
- * with different amounts need a search: a read then asks which of the amounts add up to a number,
- * which is the NP-hard subset sum problem.
+ * with different amounts need a search: the checker must find out which amounts add up to the value
+ * of a read. That is the NP-hard subset sum problem.
  *
- * <p>With equal amounts, a total tells how many changes came before it. So a linearization gives
- * each change that took effect a rank 1, 2, 3, … A read of k changes is between ranks k and k + 1.
- * A change that returned a total has a known rank. Real time limits the rank of any other change.
- * It must be greater than every total that was known before the change began. It must not be
- * greater than the total found by any operation that began after the change ended.
+ * <p>A total is a value of the counter that an operation returned. With equal amounts, a total
+ * tells how many changes have taken effect. A linearization gives each of these changes a rank: 1,
+ * 2, 3 and so on. A read that saw k changes lies between ranks k and k + 1. A change that returned
+ * a total has a known rank. Real time limits the rank of any other change. It must be greater than
+ * every total that was known before the change began. It must not be greater than the total found
+ * by any operation that began after the change ended.
  *
  * <p>This is a scheduling problem. The ranks are time slots, and the changes are jobs of length one
  * with release times and deadlines. "Earliest deadline first" fills the slots whenever that is
@@ -217,14 +218,14 @@ final class Counters {
                 stage[i] = (int) (2 * ranks[i]);
             }
         }
-        // Check the order once more. A wrong order proves no violation, so a search must decide
-        // then.
+        // Check the order once more. If it is wrong, another order may still be right, so a search
+        // must decide.
         return Stages.inOrder(part, stage) instanceof Fits fits ? fits : null;
     }
 
     /**
-     * Reports that a total includes more changes than had begun. It names the first operation to
-     * end whose total includes this rank.
+     * Reports that a total includes more changes than had begun. Of the operations whose total
+     * includes this rank, the report names the one that ended first.
      */
     private Outcome tooMany(long rank) {
         int first = NONE;

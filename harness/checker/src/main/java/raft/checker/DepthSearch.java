@@ -20,20 +20,22 @@ import java.util.function.IntFunction;
  * can be next if all operations that ended before it began are already placed. The search never
  * visits a configuration twice. A configuration is a state and the set of placed operations.
  *
- * <p>If many operations overlap, this search often finds an order at once, where {@link
+ * <p>If many operations overlap, this search often finds an order at once, whereas {@link
  * GeneralSearch} must keep thousands of configurations. This search is slow if a wrong choice leads
  * to a dead end only many operations later.
  *
  * <p>The reductions are those of {@link GeneralSearch}: a pure operation (one that never changes
- * the state) is placed as soon as it fits. Equal operations are placed in the order in which they
- * end. A crashed operation (one with an unknown outcome) is placed only if it changes the state.
+ * the state) is placed as soon as it fits. An operation waits for the previous equal operation,
+ * unless that one ends later. A crashed operation (one with an unknown outcome) is placed only if
+ * it changes the state.
  *
  * <p>All operations, including crashed ones, are tried in the order of their invocations. Trying
  * crashed operations last would be much slower: the search would notice only late that it needs the
  * effect of one.
  *
- * <p>The cache keeps only hashes of 128 bits. Two configurations with the same hash could hide an
- * order. With a billion configurations, the probability of that is below 10<sup>-20</sup>.
+ * <p>The cache keeps only hashes of 128 bits. If two configurations had the same hash, the search
+ * could miss a valid order. With a billion configurations, the probability of that is below
+ * 10<sup>-20</sup>.
  */
 final class DepthSearch {
     private static final int NONE = -1;
@@ -154,7 +156,8 @@ final class DepthSearch {
     }
 
     /**
-     * Searches until the part is decided. If the gauge's turn ends first, the next call continues.
+     * Searches for a valid order of the operations. If the gauge stops the search early, the next
+     * call continues it.
      */
     Outcome run() {
         if (!begun) {
@@ -290,7 +293,9 @@ final class DepthSearch {
         return true;
     }
 
-    /** A stack of what to try next at each depth. The fields belong to the current depth. */
+    /**
+     * A stack of what to try next at each depth. The fields hold the values for the current depth.
+     */
     private static final class Frames {
         private static final int WIDTH = 5;
 

@@ -20,8 +20,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Explains why a part of a history is impossible. It shows the smallest sub-history that it finds
- * in a short time and that is still impossible.
+ * Explains why a part of a history is impossible (not linearizable). For a short time, it tries the
+ * reductions below to make the history smaller. Then it shows the smallest impossible sub-history
+ * that it found.
  *
  * <p>Every reduction is sound: if the smaller history is impossible, so is the larger one. No
  * reduction changes an operation's answer, because users compare the explanation with the history.
@@ -31,16 +32,17 @@ import java.util.stream.Collectors;
  *       complete later become pending.
  *   <li>A pure operation (one that never changes the state) may be dropped. The order of the others
  *       stays valid without it.
- *   <li>Register without refused cas: a write or cas may be dropped if no remaining operation needs
- *       its value. In a valid order, no remaining operation reads the register between that write
- *       or cas and the next write.
- *   <li>Register without refused cas: a write or cas may also be dropped if its value was written
- *       again in time. The second write must begin after the first has ended, and must end before
+ *   <li>Register, if no cas was refused: a write or cas may be dropped if no remaining operation
+ *       needs (reads or expects) its value. In a valid order, no remaining operation reads the
+ *       register between that write or cas and the next write.
+ *   <li>Register, if no cas was refused: a write or cas may also be dropped if its value was
+ *       written again. The second write must begin after the first has ended, and must end before
  *       any operation begins that needs the value. Other completed writes are never dropped.
- *   <li>List or grow-only set of different elements: an addition may be dropped if no remaining
- *       read shows its element. In a valid order, no remaining read comes after that addition.
- *   <li>Queue: all operations on one element may be dropped together. Lock: all acquires of a
- *       process may be dropped with the release that follows. The order of the others stays valid.
+ *   <li>List or grow-only set, if no element is added twice: an addition may be dropped if no
+ *       remaining read shows its element. In a valid order, no remaining read comes after that
+ *       addition.
+ *   <li>Queue: all operations on one element may be dropped together. Lock: a release may be
+ *       dropped together with the acquires that it ends. The order of the others stays valid.
  * </ul>
  */
 final class Explainer {
@@ -48,10 +50,10 @@ final class Explainer {
     private static final double ONE_TRY_SECONDS = 0.05;
     private static final int LISTED_MOST = 4;
 
-    /** If the smallest sub-history is larger, only its most important operations are shown. */
+    /** If a sub-history has more operations than this, only the most important are shown. */
     private static final int SHOWN_MOST = 12;
 
-    /** If more states were possible, the text gives only their number. */
+    /** If more states than this were possible, the text gives only their number. */
     private static final int STATES_NAMED = 3;
 
     private static final int STATES_MOST = 5;
@@ -379,8 +381,8 @@ final class Explainer {
     }
 
     /**
-     * Adds the producers of all values that the operations need, and repeats this for the added
-     * operations.
+     * Adds every write or cas whose value the operations in {@code in} need. Repeats this for the
+     * added operations.
      */
     private void addProducers(BitSet in) {
         if (registerPart == null) {
@@ -773,16 +775,16 @@ final class Explainer {
             case HOLDS_IT_TOO_OFTEN -> tooOften(where, c[0], Arrays.copyOfRange(c, 1, c.length));
             case IS_NO_SUM ->
                     whole(where, c[0])
-                            + ", which no number of changes by "
+                            + ", but changes of "
                             + change(where)
-                            + " adds up to.";
+                            + " each cannot add up to that total.";
             case WENT_BACK ->
-                    whole(where, c[0])
+                    whole(where, c[1])
                             + ", but "
-                            + whole(where, c[1])
-                            + " and had finished "
                             + between(where, c[1], c[0])
-                            + " before it began, and the total only ever moves one way.";
+                            + " later, "
+                            + whole(where, c[0])
+                            + ". The total can move in only one direction.";
             case COUNTS_TOO_FEW ->
                     whole(where, c[0])
                             + ", but "
@@ -794,12 +796,13 @@ final class Explainer {
                             + changes(changesBegun(where, c[0]), where)
                             + " had begun before it ended.";
             case WAS_NEVER_ENQUEUED ->
-                    whole(where, c[0]) + ", but nobody had begun to enqueue that before it ended.";
+                    whole(where, c[0])
+                            + ", but it ended before anybody began to enqueue that element.";
             case WAS_TAKEN_TWICE ->
                     whole(where, c[0])
                             + " and so did "
                             + name(where, c[1])
-                            + ", but it was enqueued only once.";
+                            + ", but that element was enqueued only once.";
             case OVERTOOK -> overtook(where, c[0], c[1], c[2], c[3]);
             case WAS_NOT_EMPTY ->
                     whole(where, c[0])
@@ -811,7 +814,7 @@ final class Explainer {
                             + ".";
             case WAS_HELD -> held(where, c[0], c[1], c[2]);
             case RELEASED_WITHOUT_HOLDING ->
-                    whole(where, c[0]) + ", but that process did not hold it.";
+                    whole(where, c[0]) + ", but that process did not hold the lock.";
             case NAMED_ANOTHER_TOKEN ->
                     whole(where, c[0])
                             + ", but "
@@ -831,15 +834,15 @@ final class Explainer {
                     whole(where, c[0])
                             + ", but every write of "
                             + wanted(where, c[0])
-                            + " began only after it had ended.";
+                            + " began only after this operation had ended.";
             case HAD_BEEN_OVERWRITTEN -> overwritten(where, c[0], c[1], c[2]);
             case BOTH_TOOK_THE_SAME_VALUE ->
                     whole(where, c[0])
                             + " and so did "
                             + name(where, c[1])
-                            + ", but "
+                            + ", but the register held "
                             + wanted(where, c[0])
-                            + " was there only once.";
+                            + " only once.";
             case COULD_ONLY_COME_FROM_ITSELF ->
                     whole(where, c[0])
                             + ", but the value it expected, "
@@ -900,7 +903,7 @@ final class Explainer {
                         .map(Value::shown)
                         .collect(Collectors.joining(", "))
                 + (more > 0 ? " and " + more + " more" : "")
-                + " before it ended.";
+                + " before this operation ended.";
     }
 
     private boolean pureIn(Part where, int operation) {
@@ -908,7 +911,7 @@ final class Explainer {
     }
 
     private String changes(long count, Part where) {
-        return (count == 1 ? "1 change by " : count + " changes by ") + change(where);
+        return (count == 1 ? "1 change of " : count + " changes of ") + change(where);
     }
 
     /** Returns the amount that each change adds to the counter. */
@@ -955,7 +958,7 @@ final class Explainer {
                         : name(where, takenFirst)
                                 + " began only "
                                 + between(where, taken, takenFirst)
-                                + " after that had ended.");
+                                + " after the other dequeue had ended.");
     }
 
     private String held(Part where, int acquire, int holder, int release) {
@@ -964,7 +967,7 @@ final class Explainer {
                 whole(where, acquire)
                         + ", but process "
                         + its.process()
-                        + " held it: its "
+                        + " held the lock: its "
                         + its.f()
                         + " "
                         + its.index()
@@ -972,7 +975,7 @@ final class Explainer {
                         + apartBy(where.completions()[holder], where.completions()[acquire])
                         + " before this one did";
         return release < 0
-                ? so + ", and it had not begun to release it."
+                ? so + ", and its release had not begun."
                 : so
                         + ", and its release began only "
                         + apartBy(where.completions()[acquire], where.invocations()[release])
@@ -995,7 +998,9 @@ final class Explainer {
                         + value
                         + " was not written again: "
                         + name(where, producer)
-                        + " wrote it last and had ended before the newer change began.";
+                        + " wrote it last, and had ended before "
+                        + name(where, overwriter)
+                        + " began.";
     }
 
     private String apart(Part where, int[] c) {
@@ -1025,8 +1030,8 @@ final class Explainer {
                 + between(where, c[0], c[1])
                 + " before "
                 + name(where, c[1])
-                + " began. Each value was written only once, so the first and the third of these"
-                + " must both come before the other two, or both after them.";
+                + " began. So a replaced value must have come back, but each value was written"
+                + " only once.";
     }
 
     private String stuck(Part small, Verdict.DeadEnd deadEnd) {
@@ -1038,9 +1043,9 @@ final class Explainer {
         var out = new StringBuilder(whole(small, operation));
         if (deadEnd.possibleCount() > STATES_NAMED) {
             out.append(", but none of the ").append(deadEnd.possibleCount());
-            out.append(register ? " values" : " states").append(" that were possible until it");
-            out.append(" ended at event ").append(deadEnd.at().index());
-            out.append(" gives that answer");
+            out.append(register ? " values" : " states").append(" that were possible before");
+            out.append(" its end (event ").append(deadEnd.at().index());
+            out.append(") gives that answer");
         } else {
             out.append(", but until it ended at event ").append(deadEnd.at().index());
             out.append(register ? " the value" : " the state").append(" could only be ");

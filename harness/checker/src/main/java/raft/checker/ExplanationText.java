@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * possible.
  */
 public final class ExplanationText {
-    /** Wide enough for a line of events, and narrow enough for a terminal of 80 columns. */
+    /** Text is wrapped at this width, to fit a terminal of 80 columns. */
     private static final int COLUMNS = 78;
 
     private static final int EVENTS_SHOWN = 40;
@@ -60,7 +60,7 @@ public final class ExplanationText {
         int from = Math.max(0, order.size() - ORDER_SHOWN);
         return (from > 0 ? "after " + from + " other operations, then " : "after ")
                 + order.subList(from, order.size()).stream()
-                        .map(e -> e.f() + " " + e.index())
+                        .map(e -> e.f() + " (event " + e.index() + ")")
                         .collect(Collectors.joining(", "));
     }
 

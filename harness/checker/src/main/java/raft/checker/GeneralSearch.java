@@ -23,8 +23,7 @@ import java.util.Set;
  * possible after the events so far. A configuration is a state and the set of pending operations
  * that are already placed in the linearization. When an operation completes, the search expands
  * each configuration that has not placed it yet, until it is placed. If the frontier becomes empty,
- * the history is not linearizable. Memory depends on the frontier and not on the history's length,
- * so the search can process events forever.
+ * the history is not linearizable. The search keeps no past events, so it can also check a stream.
  *
  * <p>These reductions are sound for every model:
  *
@@ -35,28 +34,29 @@ import java.util.Set;
  *       first. If a linearization places the other one first, the two can be swapped, because both
  *       were already invoked.
  *   <li><em>Crashed operations</em> (those with an unknown outcome) are counted by class, where a
- *       class is a set of equal operations. They are never pending. Each use takes the oldest one
- *       of the class. A crashed operation that would not change the state is not used.
+ *       class is a set of equal operations. They are never pending. To use a class means to place
+ *       its oldest unused operation. A crashed operation that would not change the state is not
+ *       used.
  * </ul>
  *
- * <p>One more reduction is optional and works only for registers. It uses a crashed operation only
- * if a pending operation observes its value, directly or through a crashed cas. This loses nothing:
- * a value that is overwritten unobserved need not have been written, and a value that is observed
- * later can be written later.
+ * <p>One more reduction is optional and works only for registers. It places a crashed operation
+ * only if a pending operation reads or expects the value that the crashed one writes, directly or
+ * through a crashed cas. This loses nothing: a value that is overwritten unobserved need not have
+ * been written, and a value that is observed later can be written later.
  *
- * <p>A refused cas is the exception, because a crashed write may have changed the value unobserved
- * at just that moment. If no pending operation explains the refusal, the search tries the latest
- * crashed operations. It also takes the refusal on trust, as if some crashed operation explained
- * it. Trust only allows more orders, so a dead end still proves a violation. Each configuration
- * remembers whether it needed trust. If a configuration reaches the end without trust, the history
- * is valid; see {@link #trusted}.
+ * <p>The exception is a refused cas: one that did not find the expected value. A crashed write may
+ * have caused the refusal although nobody observed its value. If no pending operation explains the
+ * refusal, the search tries the latest crashed operations. It also takes the refusal on trust, as
+ * if some crashed operation explained it. Trust only allows more orders, so an empty frontier still
+ * proves a violation. Each configuration remembers whether it needed trust. If a configuration
+ * reaches the end without trust, the history is valid; see {@link #trusted}.
  *
- * <p>If the width is not 0, the frontier is a beam: configurations beyond the width are dropped,
- * and {@link #dropped} reports that. An order that the beam finds is still valid, but a dead end
- * after a drop proves nothing.
+ * <p>If the parameter {@code width} is not 0, this is a beam search: it keeps about that many
+ * configurations and drops the rest, and {@link #dropped} reports that. An order that the beam
+ * search finds is still valid, but an empty frontier after a drop proves nothing.
  */
 final class GeneralSearch {
-    /** The return position of an operation that never completes. */
+    /** Stands for the position of the completion in the history if an operation never completes. */
     static final long CRASHED = Long.MAX_VALUE;
 
     private static final int COMPACT_ABOVE = 1 << 9;
@@ -639,8 +639,7 @@ final class GeneralSearch {
 
     /**
      * Returns up to {@code most} different states that were possible when the search got stuck,
-     * each with one order that leads there. They include every way to place the operations that
-     * were pending. Call this only after {@link Step#STUCK}.
+     * each with one order that leads there. Call this only after {@link Step#STUCK}.
      */
     List<Possible> possible(int most) {
         List<Possible> found = new ArrayList<>();

@@ -18,7 +18,7 @@ import java.util.PriorityQueue;
 /**
  * Generates register histories for benchmarks and tests. It simulates clients with discrete events:
  * each operation takes effect at a random moment between its invocation and its completion. The
- * same shape gives the same history on every machine.
+ * same {@link Shape} gives the same history on every machine.
  */
 public final class HistoryGenerator {
     private static final long TIMEOUT_NANOS = 2_000_000;
@@ -34,8 +34,8 @@ public final class HistoryGenerator {
      * @param keyCount number of independent registers, positive
      * @param valueCount number of different values to write, or 0 to write each value only once
      * @param crashShare probability that an operation never returns, 0 … 1
-     * @param staleAt share of the history after which one read returns a stale value, or a negative
-     *     number for none. Requires that each value is written only once
+     * @param staleAt where in the history one read returns a stale value, from 0 (start) to 1
+     *     (end); negative for no stale read. Requires that each value is written only once
      */
     public record Shape(
             long seed,
@@ -273,8 +273,8 @@ public final class HistoryGenerator {
     /**
      * Returns the newest value that is certainly stale for this read, or 0 if there is none.
      *
-     * <p>A value is certainly stale if a second write began after its own write had ended, and that
-     * second write ended before the read began.
+     * <p>A value is certainly stale if a second write began after the write of that value had
+     * ended, and ended before the read began.
      */
     private long staleValue(Op read) {
         List<Op> all = installers.get(read.key);

@@ -24,21 +24,23 @@ import java.util.Map;
  * operation that is still open. It checks a completion as soon as all operations invoked before it
  * have ended. So it lags behind by the longest open operation.
  *
- * <p>For registers, crashed operations (those with an unknown outcome) are used only if they are
- * observed, so their number costs nothing; see {@link GeneralSearch}. A read of a value that was
- * certainly overwritten is found without a search; see {@link Overwrites}.
+ * <p>For registers, the search places a crashed operation (one with an unknown outcome) only if
+ * another operation observes its value. That keeps crashed operations cheap; see {@link
+ * GeneralSearch}. A read of a value that was certainly overwritten is found without a search; see
+ * {@link Overwrites}.
  *
- * <p>A reported violation is certain. If the beam had to drop configurations, a dead end proves
- * nothing. The verdict is then {@link Verdict.Unknown}, and the recorded history must be checked
- * afterwards with {@link Checker#check}.
+ * <p>A reported violation is certain. The beam holds a limited number of configurations (a state
+ * and the operations placed to reach it). If it had to drop some, a dead end proves nothing. The
+ * verdict is then {@link Verdict.Unknown}, and the recorded history must be checked afterwards with
+ * {@link Checker#check}.
  *
  * <p>Not thread-safe.
  */
 public final class LiveChecker {
     /**
-     * Beam width for registers. With 20 processes and crashing operations, a width of 64 fails
-     * sooner or later. In such a history, a width of 512 costs 15 µs of CPU time per operation.
-     * With few open operations, the wider beam costs nothing extra.
+     * Beam width for registers. With 20 processes and crashing operations, a search of width 64
+     * gives up sooner or later. In such a history, a width of 512 costs 15 µs of CPU time per
+     * operation. With few open operations, the wider beam costs nothing extra.
      */
     private static final int REGISTER_WIDTH = 512;
 
@@ -201,7 +203,10 @@ public final class LiveChecker {
         return explanation != null || stopped;
     }
 
-    /** Records that reading stopped early because the budget was spent. A known verdict stays. */
+    /**
+     * Records that the caller stopped reading the history because the budget was spent. A known
+     * verdict stays.
+     */
     void spent() {
         if (explanation == null && giveUp == null) {
             Waiting at = waiting.peekFirst();
@@ -228,7 +233,10 @@ public final class LiveChecker {
         return judgedCount;
     }
 
-    /** Returns the verdict so far. Valid means that nothing is wrong up to {@link #judgedCount}. */
+    /**
+     * Returns the verdict so far. Valid means only that no violation was found in the {@link
+     * #judgedCount} operations checked.
+     */
     public Verdict verdict() {
         if (explanation != null) {
             return new Verdict.Violation(operationCount, explanation);
@@ -251,7 +259,7 @@ public final class LiveChecker {
         if (giveUp == null && tracks.values().stream().anyMatch(t -> t.search.trusted())) {
             giveUp =
                     "no contradiction was found, but crashed operations made it impossible to"
-                            + " verify some refused cas; check the recorded history afterwards";
+                        + " verify a refused cas operation; check the recorded history afterwards";
         }
         return verdict();
     }
@@ -264,14 +272,14 @@ public final class LiveChecker {
     }
 
     /**
-     * Returns the part with the violation or, without a violation, the part in which a search
-     * failed first.
+     * Returns the part with the violation or, without a violation, the part whose search gave up
+     * first.
      */
     @Nullable Value concernedPart() {
         return violated == null ? null : violated.name;
     }
 
-    /** Returns the event that cannot be explained, or at which the search failed. */
+    /** Returns the event that cannot be explained, or at which the search gave up. */
     @Nullable HistoryEvent deadEnd() {
         return deadEnd;
     }
@@ -360,9 +368,9 @@ public final class LiveChecker {
     }
 
     /**
-     * Returns whether a completed operation saw a value that was certainly overwritten before, and
-     * records that violation. It is certain even if the beam dropped configurations or the search
-     * failed.
+     * Returns whether a completed operation saw a value that was certainly overwritten before the
+     * operation began, and records that violation. The violation is certain even if the beam
+     * dropped configurations or the search gave up.
      */
     private boolean overwritten(Overwrites known, Track track, Waiting begin, Waiting end) {
         Operation operation = Preparation.operation(begin.event, end.event, model);
@@ -390,7 +398,7 @@ public final class LiveChecker {
                 String.format(
                         Locale.ROOT,
                         "%s%s by process %d (event %d) saw %s, but %s %s by process %d (event %d)"
-                                + " had finished %s before it began, and %s was not written again."
+                                + " had finished %s earlier, and %s was not written again."
                                 + " Only these two operations are shown.",
                         key(track),
                         end.f(),
@@ -444,11 +452,11 @@ public final class LiveChecker {
                         + end.process()
                         + " (event "
                         + end.index()
-                        + "), which saw "
+                        + ") with the value "
                         + end.value()
-                        + "; just before that, only "
+                        + "; just before that, the state could only be "
                         + String.join(" or ", track.search.possibleStates(5))
-                        + " was possible. These are the latest events; some may not matter.",
+                        + ". These are the latest events; some may not matter.",
                 latest);
     }
 }

@@ -14,16 +14,16 @@ import java.util.Set;
  * Distinguishes a lost write from a stale read. In both cases, a read that follows a write returns
  * an older value.
  *
- * <p>After a stale read, the new value still exists, but the node that answered did not know it
- * yet. So a write counts as lost only if
+ * <p>After a stale read, the new value still exists, but the node that answered had not applied the
+ * write yet. So a write counts as lost only if
  *
  * <ul>
  *   <li>clients saw neither its value nor a value that may have replaced it;
- *   <li>the node that returned the older value was up to date: it had already returned a later
- *       write of another key. That write went through another node and began after the lost write
- *       was acknowledged;
- *   <li>no fault began or ended between these two reads from the node, so the node did not restart
- *       with an older state.
+ *   <li>the node that returned the older value was up to date: in an earlier read, it had returned
+ *       the value of a later write to another key. That write went through another node and began
+ *       after the lost write was acknowledged;
+ *   <li>no fault began or ended between that earlier read and the read of the older value, so the
+ *       node did not restart with an older state.
  * </ul>
  *
  * <p>In a store with one log for all keys, a node that has applied the later write must have

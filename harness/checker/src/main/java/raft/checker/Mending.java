@@ -9,23 +9,21 @@ import java.util.Arrays;
 
 /**
  * Repairs an order of a register's operations. The order respects real time, but it has one kind of
- * flaw: a refused cas may be at a place where it would have succeeded. This class then uses a
- * search to reorder a stretch of operations around that place. If that fails, it tries a longer
- * stretch.
+ * flaw: a refused cas (one that found a different value than it expected) may be at a place where
+ * it would have succeeded. This class then uses a search to reorder a stretch of operations around
+ * that place. If that fails, it tries a longer stretch.
  *
  * <p>A stretch may be reordered on its own if the new order respects real time, starts with the
  * value before the stretch and ends with the value after it. All operations outside the stretch
  * stay on the same side of it.
  *
- * <p>The stretch may also take a crashed operation (one with an unknown outcome) that is not in the
- * order yet, if it began before some operation x in or before the stretch. This respects real time:
- * each operation that follows the stretch ended after x began, and so after the crashed operation
- * began.
+ * <p>The search may also add a crashed operation (one with an unknown outcome) that is not in the
+ * order yet. The crashed operation must have begun earlier than some operation x that is in or
+ * before the stretch. This respects real time: each operation that follows the stretch ended after
+ * x began, and so after the crashed operation began.
  */
 final class Mending {
-    /**
-     * How many operations a stretch includes on each side of the refused cas, at first and at most.
-     */
+    /** How many operations the first stretch includes on each side of the refused cas. */
     private static final int REACH_FIRST = 16;
 
     private static final int REACH_LAST = 1024;

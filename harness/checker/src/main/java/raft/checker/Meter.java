@@ -113,12 +113,12 @@ final class Meter {
         operationCount = allOperations;
     }
 
-    /** Adds operations that are completely checked. */
+    /** Counts operations as checked, for the progress report. */
     void judged(long operations) {
         judgedCount.addAndGet(operations);
     }
 
-    /** Marks the budget as spent, for a reason that the meter does not measure. */
+    /** Marks the budget as spent; {@code which} is "time" or "memory". */
     void stop(String which) {
         spend(which);
     }
@@ -165,7 +165,7 @@ final class Meter {
 
     /**
      * Returns a gauge for one of several searches. If that search needs more than half of the
-     * memory, or if the memory is used up, only this search ends. The others continue.
+     * memory budget, or if no memory is left, only this search ends. The others continue.
      */
     Gauge racer() {
         return new Gauge(true);
@@ -209,7 +209,7 @@ final class Meter {
             this.racing = racing;
         }
 
-        /** Begins a turn. When it ends, the budget looks spent until the next turn begins. */
+        /** Lets the search run for this long. After that, it must pause until the next call. */
         void turn(double seconds) {
             paused = false;
             turnEndsNanos =
@@ -248,7 +248,7 @@ final class Meter {
             }
         }
 
-        /** Counts an elementary step. Returns false if the budget is spent. */
+        /** Counts an elementary step. Returns false if the search must stop. */
         boolean step() {
             if (++steps >= STEPS_BETWEEN_LOOKS) {
                 steps = 0;
@@ -269,15 +269,15 @@ final class Meter {
         }
 
         /**
-         * Reads the clock now, for loops whose steps are long. Returns false if the budget is
-         * spent.
+         * Reads the clock now, for loops whose steps are long. Returns false if the search must
+         * stop.
          */
         boolean lookNow() {
             paused |= look(position) > turnEndsNanos;
             return open();
         }
 
-        /** Reports how much memory this search holds now. Returns false if the budget is spent. */
+        /** Reports how much memory this search holds now. Returns false if it must stop. */
         boolean holds(long bytes) {
             boolean fits = bears(heldBytes.addAndGet(bytes - reportedBytes));
             reportedBytes = bytes;
@@ -289,7 +289,7 @@ final class Meter {
             return open();
         }
 
-        /** Returns whether the search could hold {@code more} bytes. */
+        /** Returns whether the search could hold {@code more} additional bytes. */
         boolean allows(long more) {
             return bears(heldBytes.get() + more);
         }

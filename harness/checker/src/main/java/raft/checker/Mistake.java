@@ -37,7 +37,7 @@ final class Mistake {
     }
 
     /**
-     * Names a violation that only a search found.
+     * Names a violation for which no {@link Contradiction} is known.
      *
      * @param stuck the operation whose answer cannot be explained
      * @param possible the states that were possible; empty if there are too many to name
@@ -65,14 +65,18 @@ final class Mistake {
                                             : reason == Contradiction.WAS_NEVER_ENQUEUED
                                                     ? ", which no client had enqueued."
                                                     : ", which was never written.")
-                            : kind("Refused write") + did(0) + ", but this write had been refused.";
+                            : kind("Refused write")
+                                    + did(0)
+                                    + ", but the write of that value had been refused.";
             case WAS_WRITTEN_ONLY_LATER ->
                     kind("Value from the future") + did(0) + " before it was written.";
             case BOTH_TOOK_THE_SAME_VALUE ->
-                    kind("Lost update") + "two cas replaced the same value.";
+                    kind("Lost update") + "two cas operations replaced the same value.";
             case COULD_ONLY_COME_FROM_ITSELF -> kind("Impossible cas") + did(0) + ".";
-            case WAS_TAKEN_TWICE -> kind("Duplicate") + did(0) + ", but so did " + who(1) + ".";
-            case OVERTOOK -> kind("Wrong order") + did(2) + ", but an older element was left.";
+            case WAS_TAKEN_TWICE ->
+                    kind("Duplicate") + did(0) + ", but so did another dequeue (" + who(1) + ").";
+            case OVERTOOK ->
+                    kind("Wrong order") + did(2) + ", but an older element was still in the queue.";
             case WAS_NOT_EMPTY ->
                     kind("Lost element") + who(0) + " found the queue empty, but it was not.";
             case WAS_HELD ->
@@ -80,9 +84,9 @@ final class Mistake {
                             + client(0)
                             + " and "
                             + client(1)
-                            + " held it at the same time.";
+                            + " held the lock at the same time.";
             case RELEASED_WITHOUT_HOLDING ->
-                    kind("Broken lock") + client(0) + " released it without holding it.";
+                    kind("Broken lock") + client(0) + " released the lock without holding it.";
             case NAMED_ANOTHER_TOKEN, GOT_ANOTHER_TOKEN, TOKEN_FELL ->
                     kind("Wrong fencing token") + did(0) + ".";
             case HOLDS_IT_TOO_OFTEN ->
@@ -105,7 +109,8 @@ final class Mistake {
     }
 
     /**
-     * Returns whether the amount is negative. In {@link Counters}, all changes share one amount.
+     * Returns whether the clients add a negative amount to the counter. {@link Counters} only
+     * checks counters whose changes all have the same amount.
      */
     private boolean countsDown() {
         return Arrays.stream(part.invocations())

@@ -11,20 +11,18 @@ sealed interface Outcome {
     /**
      * The part is linearizable.
      *
-     * @param order one linearization as operation numbers; null if there was no need for it
+     * @param order one linearization as operation numbers; null if the check did not build one
      */
     record Fits(int @Nullable [] order) implements Outcome {}
 
     /**
      * The part is not linearizable.
      *
-     * @param atEvent index in the part's events of the completion at which the violation was found;
-     *     0 if unknown
-     * @param reason why the culprits contradict each other; null if only a search found the
-     *     violation
-     * @param culprits operations that contradict each other; empty if only a search found the
-     *     violation. -1 stands for an operation that does not exist, such as the write of the
-     *     initial value
+     * @param atEvent the completion at which the violation was found, as an index into {@link
+     *     Part#events}; 0 if unknown
+     * @param reason why the culprits contradict each other; null if the check found no culprits
+     * @param culprits operations that contradict each other; may be empty. -1 stands for an
+     *     operation that does not exist, such as the write of the initial value
      */
     record Impossible(int atEvent, @Nullable Contradiction reason, int[] culprits)
             implements Outcome {}
@@ -33,11 +31,11 @@ sealed interface Outcome {
     record Accusation(Verdict.Explanation why) implements Outcome {}
 
     /**
-     * The budget or the search's turn ended.
+     * The search stopped without a result: the budget ended, or it is another search's turn.
      *
      * @param atEvent index in the part's events that the search had reached
      * @param openCount number of operations that were open there
-     * @param width number of configurations there
+     * @param width number of states that the search was keeping
      */
     record GaveUp(int atEvent, int openCount, int width) implements Outcome {}
 }

@@ -65,7 +65,10 @@ final class Overwrites {
         return true;
     }
 
-    /** Returns whether all writes of a value had ended before the event {@code changeBegan}. */
+    /**
+     * Returns whether all writes of a value are known to have ended before the event at position
+     * {@code changeBegan}.
+     */
     boolean gone(Value part, Value value, long changeBegan) {
         int place = place(part, value);
         return open[place] == 0 && lastEnd[place] <= changeBegan;

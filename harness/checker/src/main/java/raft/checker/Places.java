@@ -3,7 +3,7 @@ package raft.checker;
 import java.util.Arrays;
 
 /**
- * Where each operation of a part begins and ends.
+ * Where each operation of a {@link Part} begins and ends.
  *
  * @param calls the index of each invocation in the part's events
  * @param returns the index of each completion there; {@link #NEVER} if the operation crashed
@@ -13,7 +13,7 @@ import java.util.Arrays;
 record Places(int[] calls, int[] returns) {
     static final int NEVER = Integer.MAX_VALUE;
 
-    /** Finds the places in events that are numbered as in {@link Part#events}. */
+    /** Computes the places from {@code events}, which has the format of {@link Part#events}. */
     static Places of(int[] events, int operationCount) {
         int[] calls = new int[operationCount];
         int[] returns = new int[operationCount];

@@ -18,7 +18,7 @@ import java.util.Set;
 
 /**
  * Pairs invocations with completions, leaves out what cannot matter and splits the history into
- * parts.
+ * parts that can be checked separately, for example one per key.
  *
  * <p>These are left out:
  *
@@ -119,7 +119,7 @@ final class Preparation {
     }
 
     /**
-     * @throws IllegalArgumentException if the model has no such function
+     * @throws IllegalArgumentException if the model does not know the event's operation
      */
     static void requireKnown(HistoryEvent event, Model model) {
         if (!Models.knows(model, event.f())) {

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks queues whose elements are all different, without a search, in O(n log n).
+ * Checks the history of a queue whose elements are all different. It takes O(n log n) time, because
+ * it does not search for a valid order of the operations.
  *
  * <p>It looks for the violations described by Henzinger, Sezgin and Vafeiadis (<em>Aspect-oriented
  * linearizability proofs</em>, 2013; see also Emmi and Enea, <em>Sound, complete, and tractable
@@ -24,10 +25,11 @@ import java.util.Map;
  * <ul>
  *   <li>An element was dequeued twice, or it was never enqueued, or its enqueue began only after
  *       its dequeue had ended.
- *   <li>FIFO only: the enqueue of element a ended before that of element b began, but b was
- *       dequeued and a was not, or the dequeue of b ended before that of a began.
- *   <li>A dequeue found the queue empty, but while it ran, some element was always present. An
- *       element is present after its enqueue ended and before its dequeue began.
+ *   <li>FIFO only: element B overtook element A. That is, the enqueue of A ended before the enqueue
+ *       of B began, and B was dequeued. But A was never dequeued, or its dequeue began only after
+ *       the dequeue of B had ended.
+ *   <li>A dequeue found the queue empty, but at every moment of that dequeue, at least one element
+ *       was present. An element is present after its enqueue ended and before its dequeue began.
  * </ul>
  *
  * <p>A crashed enqueue (one with an unknown outcome) counts only if its element was dequeued. A
@@ -37,11 +39,11 @@ import java.util.Map;
  *   <li>If there is no violation without the crashed dequeues, the history is valid.
  *   <li>Ignore all elements that no dequeue is known to have taken. If there is still a violation,
  *       the history is not linearizable.
- *   <li>Otherwise assign the crashed dequeues to elements. If b overtook a (see the FIFO violation
- *       above), then a crashed dequeue must have taken a, and must have begun before the dequeue of
- *       b ended. That is the deadline of a. Crashed dequeues never end, so they overtake no
- *       element, and only their beginnings matter. So the elements, sorted by deadline, get the
- *       dequeues, sorted by beginning. If this meets all deadlines and leaves no violation, the
+ *   <li>Otherwise assign the crashed dequeues to elements. If B seems to have overtaken A, then a
+ *       crashed dequeue must have taken A, and must have begun before the dequeue of B ended. That
+ *       moment is the deadline of A. Crashed dequeues never end, so they overtake no element, and
+ *       only their beginnings matter. So the element with the earliest deadline gets the dequeue
+ *       that began first, and so on. If this meets all deadlines and leaves no violation, the
  *       history is valid. Otherwise a search decides.
  * </ol>
  */
@@ -142,8 +144,8 @@ final class Queues {
                 left.add(new Left(a, b == NONE ? Integer.MAX_VALUE : returns[takenBy[b]]));
             }
         }
-        // Elements without a deadline may stay in the queue. Take the oldest of them first, because
-        // that empties the queue soonest.
+        // Elements without a deadline may stay in the queue. If crashed dequeues are left over,
+        // give them the oldest of these elements, because that empties the queue soonest.
         left.sort(
                 Comparator.comparingInt(Left::deadline)
                         .thenComparingInt(element -> returns[element.enqueue]));

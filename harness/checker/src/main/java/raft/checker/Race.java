@@ -15,12 +15,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Decides all parts of a history. Each part is first checked without a search. If that does not
- * decide it, two searches work on it, and the first answer counts: nothing tells in advance which
- * one is faster, and either can be a thousand times faster than the other.
+ * Decides for each {@link Part} of a history, usually one key, whether it is linearizable. Each
+ * part is first checked without a search. If that does not decide it, two searches work on it, and
+ * the first answer counts: nothing tells in advance which one is faster, and either can be a
+ * thousand times faster than the other.
  *
  * <p>Every search gets a short turn before any gets a long one. So one hard key does not use up the
- * time of all others. The first violation ends everything.
+ * time of all others. The first violation stops all searches.
  */
 final class Race {
     /** With fewer operations, threads cost more time than they save. */
@@ -70,8 +71,8 @@ final class Race {
     }
 
     /**
-     * Decides the parts, until one is impossible or the budget ends. Parts that are missing in the
-     * result were not decided because another one is impossible.
+     * Decides the parts, until one has a violation or the budget ends. After a violation, the
+     * result leaves out the parts that are still undecided.
      */
     List<Judged> run(List<Part> parts) {
         // Start with the longest part, or one thread might work on it alone at the end.
@@ -117,7 +118,8 @@ final class Race {
                 }
             }
         }
-        // One part alone is often decided in the first turn, before threads would have started.
+        // A single part is often decided faster than threads can start, so its first turn uses no
+        // extra threads.
         boolean parallel = contests.size() > 1 && operationCount() >= PARALLEL_FROM;
         for (double seconds = FIRST_TURN_SECONDS; !over && !meter.spent(); seconds *= GROWTH) {
             long count = contests.stream().mapToLong(contest -> contest.runners.size()).sum();

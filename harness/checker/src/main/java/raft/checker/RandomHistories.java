@@ -16,7 +16,8 @@ import java.util.SplittableRandom;
 
 /**
  * Generates histories of every model for benchmarks and tests. Simulated clients call a correct
- * object; each operation takes effect at a random moment between its invocation and its completion.
+ * object. Each operation that returns takes effect at a random moment between its invocation and
+ * its completion.
  *
  * <p>A mistake can be planted: one operation runs on a copy of the object that has missed the
  * latest changes, like a replica that lags behind. The history is then often a violation, but not

@@ -11,16 +11,17 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Checks one register. It first looks for contradictions that need no search, then tries the
- * algorithm for unique values. Then it searches with beams, which widen if they fail. The last
- * search is exhaustive.
+ * Checks one register. It first tries {@link Rejections} and {@link UniqueValues}, which need no
+ * search. Then it runs a beam search, which keeps only a limited number of configurations. If wider
+ * beams fail too, it searches exhaustively. {@link RegisterSearch} defines the terms
+ * "configuration", "crashed", "hidden" and "relaxed".
  */
 final class RegisterCheck {
     /**
      * The algorithms to use; the tests compare them.
      *
-     * @param sweepEvery number of completions after which the search again drops the crashed
-     *     operations that it has used up
+     * @param sweepEvery number of completions between two sweeps. A sweep drops the crashed
+     *     operations that the search can no longer use
      */
     record Ways(
             boolean rejections, boolean unique, boolean beams, boolean relaxed, int sweepEvery) {
@@ -61,7 +62,7 @@ final class RegisterCheck {
             if (outcome instanceof Impossible) {
                 return outcome;
             }
-            // Accept an order only if it passes the replay.
+            // Verify the order before accepting it.
             if (outcome instanceof Fits(int[] order) && order != null && replays(order)) {
                 return outcome;
             }
@@ -71,7 +72,7 @@ final class RegisterCheck {
 
     /**
      * Decides by search alone: first with beams, then exhaustively. Before the exhaustive search, a
-     * relaxed one may prove a violation faster; see {@link RegisterSearch}.
+     * relaxed search may prove a violation faster; see {@link RegisterSearch}.
      */
     Outcome search() {
         var future = RegisterSearch.Future.of(part);
@@ -128,9 +129,9 @@ final class RegisterCheck {
 
     /**
      * Searches with a narrow beam. If it gets stuck, the search goes back and tries that stretch
-     * again, each time with a wider beam and from further back. Any configuration that reaches the
-     * end proves the history valid, whatever was dropped on the way. Returns null if widening does
-     * not help.
+     * again, each time with a wider beam and from further back. If one configuration reaches the
+     * end, the history is valid, even if the beam dropped others. Returns null if widening does not
+     * help.
      */
     private @Nullable Outcome beams(RegisterSearch.Future future) {
         var search = search(future, baseWidth, false, traced);
@@ -225,9 +226,9 @@ final class RegisterCheck {
      * another write, or where the register already has its value. A negative entry ~n of {@code
      * order} is the hidden write n; see {@link RegisterSearch}.
      *
-     * <p>The result respects real time. The search hid the write at one such place, after the write
-     * began. The latest such place is no earlier, so no operation after it ended before the write
-     * began.
+     * <p>The result respects real time. The search found one such place while the write was
+     * pending, so all operations that ended before the write began come before that place. This
+     * method picks the same place or a later one.
      */
     private int[] withHidden(int[] order) {
         var result = new IntList(order.length);

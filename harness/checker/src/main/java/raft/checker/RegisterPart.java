@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The operations of one register, encoded as ints. A successful cas from a value to itself counts
- * as a read.
+ * The operations of one register, encoded as ints. Each different value is replaced by an ID,
+ * counted from 0. A successful cas from a value to itself counts as a read.
  *
  * @param part the {@link Part} of the history, for example the operations on one key
  * @param kinds the kind of each operation, one of the constants below
@@ -20,7 +20,7 @@ import java.util.Map;
  * @param second the new value of a cas that was not refused; otherwise -1
  * @param calls the index of each invocation in the part's events
  * @param returns the index of each completion there; {@link Places#NEVER} if the operation crashed
- * @param valueCount the number of different values; the initial value has the number 0
+ * @param valueCount the number of different values; the initial value has the ID 0
  */
 // Never compared, so it may contain arrays.
 @SuppressWarnings("ArrayRecordComponent")

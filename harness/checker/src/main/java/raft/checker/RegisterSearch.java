@@ -11,6 +11,11 @@ import java.util.List;
  * Just-in-time search like {@link GeneralSearch}, but for one register, with reductions that only
  * registers allow.
  *
+ * <p>An operation is <em>pending</em> between its invocation and its completion. An operation with
+ * an unknown outcome is <em>crashed</em>, and is never pending. To <em>place</em> an operation is
+ * to append it to the linearization. A <em>refused cas</em> is a compare-and-set that did not find
+ * the expected value.
+ *
  * <p>A configuration is the current value and two bits for each pending operation. <em>Done</em>
  * means that the operation may complete. <em>Free</em> means that the operation may still be used
  * to change the value. Only writes use the second bit. A write begins as (not done, free). It
@@ -20,8 +25,8 @@ import java.util.List;
  * <p>Reductions, each with the reason why it is sound:
  *
  * <ul>
- *   <li><em>Eager pure operations</em>: a pending read or refused cas is done as soon as it fits.
- *       It changes nothing, so this can only help.
+ *   <li><em>Eager pure operations</em>: a pending read or refused cas is done as soon as the
+ *       current value agrees with its result. It changes nothing, so this can only help.
  *   <li><em>Hiding</em>: when a write is placed, every other pending write could have been placed
  *       directly before it, where no operation sees it. All of them were already invoked, so all
  *       become done. They stay free, because they can also be placed later instead. This needs no
@@ -38,14 +43,15 @@ import java.util.List;
  *       with it, the value is dead. All dead values are treated as the same.
  *   <li><em>Dominance</em>: configuration a makes b redundant if both have the same value, a has
  *       all done and free bits of b, and a used no crashed operation more often. Then a can imitate
- *       every continuation of b. For a cas, the bits must be equal: a cas that is not done can
- *       still change the value, and one that is done cannot imitate that.
- *   <li><em>Relaxed</em>: crashed operations may be used without limit. This keeps every
- *       linearization. So a relaxed search that gets stuck without having dropped a configuration
- *       proves a violation.
+ *       every continuation of b. A cas must be done in both configurations or in neither, because
+ *       only a cas that is not done can still change the value.
+ *   <li><em>Relaxed</em> (optional): each crashed operation may be used any number of times. This
+ *       only allows more orders. So if a relaxed search gets stuck and has dropped no
+ *       configuration, the history is not linearizable.
  * </ul>
  *
- * <p>With a width, the frontier is a beam, as in {@link GeneralSearch}.
+ * <p>If {@code width} is not 0, this is a beam search: the frontier keeps at most that many
+ * configurations, as in {@link GeneralSearch}.
  */
 @SuppressWarnings("ArrayRecordComponent") // its records are bundles that are never compared
 final class RegisterSearch {
@@ -53,8 +59,8 @@ final class RegisterSearch {
     private static final int PAIRWISE_MOST = 2048;
 
     /**
-     * With fewer classes (sets of equal crashed operations), {@link #sweepCrashed} does not pay
-     * off.
+     * {@link #sweepCrashed} pays off only with more than this many classes. A class is a set of
+     * equal crashed operations.
      */
     private static final int SWEPT_FROM = 16;
 
@@ -77,7 +83,7 @@ final class RegisterSearch {
     private final Usages usages;
     private int width;
 
-    // Crashed operations by class: the values of each class, and its operations, oldest first.
+    // For each class: the arguments that its operations share, and the operations, oldest first.
     private final LongIntMap crashedNumbers = new LongIntMap();
     private final IntList crashedFirst = new IntList();
     private final IntList crashedSecond = new IntList();
@@ -86,8 +92,8 @@ final class RegisterSearch {
     // The classes of crashed writes that some configuration can still use. Crashed cas are not in
     // this list, because they are looked up by the value that they expect.
     private IntList activeCrashed = new IntList();
-    // Crashed writes whose values no operation observes any more. They can only explain a refused
-    // cas, and each does that equally well.
+    // Crashed writes whose values no operation observes any more. Such a write is useful only as
+    // the reason why a cas was refused, and any of them will do.
     private final IntList unobservedCrashed = new IntList();
     // For each value: the classes of crashed cas that expect it, and all crashed classes that
     // produce it.
@@ -286,7 +292,7 @@ final class RegisterSearch {
         if (kind == RegisterPart.CAS) {
             return;
         }
-        // The rows stay different from each other, but the set's table must be rebuilt.
+        // Copy the rows to a new set, because changing a row changes its hash.
         next.clear();
         for (int i = 0; i < frontier.count(); i++) {
             System.arraycopy(frontier.rows(), frontier.offset(i), row, 0, row.length);
@@ -395,8 +401,8 @@ final class RegisterSearch {
     }
 
     /**
-     * Drops the classes that all configurations have used up, and separates those that no operation
-     * observes any more.
+     * Drops the classes that all configurations have used up, and moves the classes whose value is
+     * no longer observed to {@link #unobservedCrashed}.
      */
     private void sweepCrashed() {
         var still = new IntList(activeCrashed.length() + 8);
@@ -512,7 +518,7 @@ final class RegisterSearch {
         next = old;
     }
 
-    /** Places one more operation in {@link #base}, in every way that has a purpose. */
+    /** Tries each operation that is worth placing after the configuration {@link #base}. */
     private void expand(int target, @Nullable Placed trace) {
         int current = (int) base[0];
         int usage = (int) (base[0] >>> 32);
@@ -585,8 +591,8 @@ final class RegisterSearch {
 
     /**
      * Returns whether placing a value now helps any operation. Writing the current value again
-     * helps only if it hides another write, and a cas then expects the value. Without such a cas,
-     * the next write can hide the other write just as well.
+     * helps only if two things hold: it hides another write, and a cas expects the value. Without
+     * such a cas, the next write can hide the other write just as well.
      */
     private boolean purposeful(int value, int current, boolean someRefused, int usage) {
         if (value != current) {
@@ -712,9 +718,9 @@ final class RegisterSearch {
     }
 
     /**
-     * Adds {@link #row} to a set. After {@link #restore} without {@code apart}, rows that differ
-     * only in the crashed operations used count as one. The first row is kept, because it usually
-     * used the fewest.
+     * Adds {@link #row} to a set. If {@link #restore} was called with {@code apart} set to false,
+     * two rows count as one if they differ only in which crashed operations they used. The first
+     * row is kept, because it usually used the fewest.
      */
     private void keep(RowSet set, @Nullable Placed trace) {
         if (!set.add(row, 0, trace)
@@ -855,9 +861,9 @@ final class RegisterSearch {
     }
 
     /**
-     * Returns how promising a configuration looks. Used crashed operations cost most. Next come
-     * operations that are not done, above all those that complete soon. Free writes add to the
-     * score. A dominating configuration never scores less.
+     * Returns how promising a configuration looks. Each used crashed operation lowers the score the
+     * most. Each operation that is not done also lowers it, especially if the operation completes
+     * soon. Each free write raises it. A dominating configuration never scores less.
      */
     private int score(int offset) {
         long[] rows = frontier.rows();
@@ -963,7 +969,7 @@ final class RegisterSearch {
         for (int i = 0; i < snapshot.pendingSlots.length; i++) {
             occupy(snapshot.pendingOperations[i], snapshot.pendingSlots[i]);
         }
-        // Values that are unobserved now may still be observed after the snapshot.
+        // The search goes back, so a value that had no observers left may have some again.
         for (int i = 0; i < unobservedCrashed.length(); i++) {
             crashedIsActive.set(unobservedCrashed.at(i), 0);
         }

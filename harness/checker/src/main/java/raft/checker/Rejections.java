@@ -7,9 +7,9 @@ import raft.checker.Outcome.Impossible;
 import java.util.Arrays;
 
 /**
- * Finds contradictions in a register's history that need no search: an operation found a value that
- * was never written, was written only later, or had been overwritten for good. Each is a proof,
- * whether values are unique or not.
+ * Finds simple contradictions in a register's history, without a search: a read or cas saw a value
+ * that was never written, was written only later, or had been overwritten for good. Each of these
+ * proves that the history is not linearizable, even if values are written more than once.
  */
 final class Rejections {
     private Rejections() {}
@@ -21,11 +21,12 @@ final class Rejections {
         // For each value: its producer (write or cas) that ends last, among those invoked so far.
         int[] lastEnding = new int[valueCount];
         Arrays.fill(lastEnding, NONE);
-        // The completed producer that was invoked last, and the last one of another value.
+        // Among the completed producers, latest is the one that was invoked last. latestOther is
+        // the same, but ignores the producers of latest's value.
         int latest = NONE;
         int latestOther = NONE;
-        // For each operation: the latest producer that ended before the operation began and
-        // produced another value than the operation needs.
+        // For each operation: the last-invoked producer that ended before the operation began.
+        // Producers of the value that the operation saw are ignored.
         int[] latestAtCall = new int[part.operationCount()];
         for (int event : events) {
             int operation = event >> 1;

@@ -5,9 +5,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 
 /**
- * A set of rows of longs, in the order in which they were added. All rows have the same width. It
- * uses open addressing over one flat array, so it creates no objects per row, and it compares whole
- * rows, not only hashes. Each row may carry the linearization that led to it.
+ * A set of rows of longs, in the order in which they were added. A row encodes one configuration of
+ * a search. All rows have the same width. The set uses open addressing over one flat array, so it
+ * creates no objects per row, and it compares whole rows, not only hashes. Each row may carry the
+ * linearization that led to its configuration.
  */
 final class RowSet {
     private final int width;
@@ -27,7 +28,7 @@ final class RowSet {
         traces = new Placed[traced ? 16 : 0];
     }
 
-    /** From now on, compares only these bits of a row's first word. */
+    /** From now on, compares only these bits of a row's first long. */
     void compareFirstWord(long mask) {
         firstWordMask = mask;
     }

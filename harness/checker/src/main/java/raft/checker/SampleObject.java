@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A correct object of any model, as {@link RandomHistories} calls it. It is written independently
- * of the models.
+ * A correct implementation of each model, on which {@link RandomHistories} runs operations. It is
+ * written independently of the models.
  */
 final class SampleObject {
     private static final List<String> STORED =
@@ -18,7 +18,9 @@ final class SampleObject {
 
     private final String kind;
 
-    /** Whether the object is for the model "store", whose functions answer slightly differently. */
+    /**
+     * Whether the model is "store", which differs slightly from the model named by {@code kind}.
+     */
     private final boolean stored;
 
     /** The number of different values; 0 if each value is used only once. */

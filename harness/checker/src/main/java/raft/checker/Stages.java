@@ -20,10 +20,11 @@ import java.util.Set;
 /**
  * Checks grow-only sets and append-only lists whose elements are all different, without a search.
  *
- * <p>The reads, sorted by length, give each operation a stage. An addition comes before the first
- * read that shows its element and after the last read that does not. Reads of equal length share a
- * stage. In a list, the reads also give the order of the additions. Additions that no read shows
- * come last or, if they crashed, are left out.
+ * <p>The collection only grows, so a shorter read must come before a longer one. This divides the
+ * operations into stages: groups that must take effect one after another. Reads of equal length
+ * share a stage. An addition comes before the first read that shows its element and after the last
+ * read that does not. In a list, the reads also give the order of the additions. Additions that no
+ * read shows come last or, if they crashed, are left out.
  *
  * <p>Operations of one stage may be in any order that real time allows. So a linearization exists
  * if and only if no operation of a later stage ended before one of an earlier stage began.
@@ -38,9 +39,9 @@ final class Stages {
     }
 
     /**
-     * Returns the outcome, or null if a search must decide because elements repeat or are removed.
-     * Even if elements repeat, a list that has one of them more often than it was appended is a
-     * violation.
+     * Returns the outcome, or null if a search must decide, for example because elements are
+     * removed. Repeated elements also need a search, unless {@link #tooOften} finds a violation in
+     * a list.
      */
     static @Nullable Outcome judge(
             Part part, List<HistoryEvent> events, Model.Shape shape, Meter.Gauge gauge) {
@@ -86,8 +87,8 @@ final class Stages {
     }
 
     /**
-     * Returns a violation for the first read that has an element more often than it was appended,
-     * or null if there is none.
+     * Looks for a read that shows an appended element more often than it was appended. Returns the
+     * violation, or null.
      */
     private static @Nullable Outcome tooOften(
             Part part, List<HistoryEvent> events, List<Read> reads, Meter.Gauge gauge) {
@@ -218,8 +219,8 @@ final class Stages {
     }
 
     /**
-     * Returns a violation by operations that contradict each other. It is placed at the last of
-     * their completions, because the explanation drops all later events.
+     * Returns a violation in which the culprits contradict each other. Its position in the history
+     * is the last completion of a culprit.
      */
     static Outcome impossible(Part part, Contradiction reason, int... culprits) {
         int at = 0;

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The states and operations that a general search has met, as consecutive numbers. Equal operations
- * form a class and share a number. This object also remembers the model's steps, so that each is
- * computed only once (Knossos' memo).
+ * Gives consecutive numbers to the states and operations that a general search meets. Equal
+ * operations form a class and share a number. A step applies an operation to a state. This object
+ * caches the result of each step, as the checker Knossos does.
  */
 final class States {
     /** A step that is impossible. */
@@ -134,7 +134,7 @@ final class States {
         return known - SHIFT;
     }
 
-    /** Returns the states that a step with a choice leads to. */
+    /** Returns the possible next states, given a result of {@link #step} below {@link #NONE}. */
     int[] choices(int step) {
         return choices.get(-2 - step);
     }
@@ -174,8 +174,9 @@ final class States {
     }
 
     /**
-     * Forgets all states and classes except the marked ones, and replaces each mark by the new
-     * number. So a long search needs no more memory than its frontier.
+     * Frees memory during a long search. Keeps only the states and classes whose element in {@code
+     * marks} or {@code classMarks} is not 0. Renumbers them, and stores each new number in that
+     * element.
      */
     void keep(int[] marks, int[] classMarks) {
         List<Operation> oldClasses = List.copyOf(classes);

@@ -3,8 +3,8 @@ package raft.checker;
 /** The result of passing one event to a search. */
 enum Step {
     GOES_ON,
-    /** No configuration explains the event. */
+    /** No order of the operations that the search tried explains the event. */
     STUCK,
-    /** The budget ended. */
+    /** The search has used up its {@link Budget}. */
     SPENT
 }

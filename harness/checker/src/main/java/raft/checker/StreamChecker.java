@@ -25,10 +25,11 @@ import java.util.function.LongConsumer;
 /**
  * Checks a history that is larger than memory by reading it several times.
  *
- * <p>The first reading finds the operations that never end. In a stream, they would otherwise look
- * like operations that end late. Then a {@link LiveChecker} processes the events and keeps only
- * what can still matter. If its beam was too narrow, the next reading uses a wider one. A violation
- * is explained from the events of its part, if they fit in memory.
+ * <p>The first reading finds the operations that never end. Otherwise the check would wait for them
+ * until the end of the file. In the next reading, a {@link LiveChecker} runs a beam search and
+ * keeps only what can still matter. If the beam was too narrow, another reading uses a wider one. A
+ * violation is explained from the events of the affected {@link Part} (for example, one key), if
+ * they fit in memory.
  */
 public final class StreamChecker {
     private static final int NARROWEST = 64;
@@ -52,8 +53,9 @@ public final class StreamChecker {
         /**
          * Passes the header and all events to {@code sink}, in order.
          *
-         * @param watch must be called from time to time, also while no event is passed, with the
-         *     number of bytes read. It may stop the reading with an unchecked exception of its own
+         * @param watch must be called regularly with the number of bytes read, even while the
+         *     source finds no events. It may stop the reading with an unchecked exception of its
+         *     own
          */
         void feed(EventSink sink, LongConsumer watch) throws IOException;
     }
@@ -260,12 +262,12 @@ public final class StreamChecker {
     // ---- contradictions between few operations
 
     /**
-     * For registers only: returns an explanation if the operation that the search could not explain
-     * saw a value that had been overwritten for good; otherwise null.
+     * For registers only: returns an explanation if the operation at the dead end saw a value that
+     * had certainly been overwritten; otherwise null.
      *
-     * <p>A few operations are enough to prove that: the producers of the value, and the writes that
-     * ended last before the operation. All others may be dropped, and a cas may be treated as a
-     * write, because both only allow more orders.
+     * <p>A few operations are enough to prove that: those that wrote the value (its producers), and
+     * the last writes before the dead end. All others are dropped, and each cas is treated as a
+     * write. These simplifications can hide a violation, but cannot create one.
      */
     private Verdict.@Nullable Explanation contradiction(LiveChecker live) throws IOException {
         Value name = live.concernedPart();
@@ -300,7 +302,7 @@ public final class StreamChecker {
                 : why;
     }
 
-    /** Keeps the producers of the value that an operation needed, and the last writes before it. */
+    /** Collects the few operations that {@link StreamChecker#contradiction} checks. */
     private final class FewSink implements EventSink {
         private static final int WRITES_MOST = 32;
         private static final int WRITES_REMEMBERED = 512;
@@ -393,7 +395,7 @@ public final class StreamChecker {
             };
         }
 
-        /** Returns the events in order; empty if the operation was not found or needs no value. */
+        /** Returns the events in order; empty if the dead end was not reached or saw no value. */
         List<HistoryEvent> events() {
             List<HistoryEvent> events = new ArrayList<>();
             if (lost == null) {

@@ -18,12 +18,12 @@ import java.util.TreeSet;
  * appends.
  *
  * <p>An append that some get saw becomes a cas. For example, if a get returned "ab", the append of
- * "b" is a cas from "a" to "ab". Any other append becomes a write of a value that no client reads:
- * a get before the next put or delete would have seen its text. If such an append crashed, it is
- * left out.
+ * "b" is a cas from "a" to "ab". An append that no get saw becomes a write of a value that no
+ * client reads. This is correct because no get can come between that append and the next put or
+ * delete. If such an append crashed, it is left out.
  *
- * <p>There must be only one way to split an answer into its pieces. So no text that a client
- * appends or puts may be a prefix of another one.
+ * <p>There must be only one way to split an answer into pieces, which are the texts of single puts
+ * and appends. So no text that a client appends or puts may be a prefix of another one.
  */
 final class Texts {
     private static final int NONE = -1;

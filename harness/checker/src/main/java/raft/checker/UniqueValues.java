@@ -8,34 +8,36 @@ import raft.checker.Outcome.Impossible;
 import java.util.Arrays;
 
 /**
- * Decides a register's history in which every value is written at most once, in O(n log n), without
- * a search (Gibbons and Korach, <em>Testing shared memories</em>, 1997, extended by cas).
+ * Decides whether a register's history is linearizable, provided that every value is written at
+ * most once. Apart from refused cas operations (see below), this takes O(n log n) time and needs no
+ * search (Gibbons and Korach, <em>Testing shared memories</em>, 1997, extended by cas).
  *
  * <p><em>Blocks</em>: all operations on a value must be next to each other: its write, its reads,
- * and the cas that replaces it, if there is one. So a write, the chain of cas that builds on it,
- * and the reads of their values form a block. The order inside a block is known. That order is
- * possible if and only if no operation ended before an earlier one in the block began.
+ * and the cas that replaces it, if there is one. So a write, the chain of cas operations that
+ * builds on it, and the reads of their values form a block. The order inside a block is known. That
+ * order is possible if and only if no operation ended before an earlier one in the block began.
  *
  * <p><em>Order of the blocks</em>: let f be the earliest end and s the latest beginning in a block.
  * Block i must come before block j if and only if f(i) &lt; s(j), because then some operation of i
  * ended before some operation of j began. The blocks can be ordered if and only if no two of them
  * must each come before the other. (A longer cycle always contains such a pair. Take the block with
  * the least f, and its predecessor in the cycle. The predecessor's s is greater than some f in the
- * cycle, and so greater than the least f.)
+ * cycle, and so greater than the least f. So each of these two blocks must come before the other.)
  *
  * <p><em>Conflicts</em>: a block with f &lt; s is called forward and occupies [f, s]. Any other
  * block is called backward and can be at any point of [s, f]. Two blocks must each come before the
  * other if and only if both are forward and overlap, or if a forward one contains a backward one.
  *
  * <p><em>Crashed operations</em> (those with an unknown outcome): a crashed write or cas counts
- * only if its value was observed. Any other can be left out, and a possible order stays possible.
+ * only if its value was observed. All other crashed operations are left out, which never makes a
+ * possible order impossible.
  *
- * <p><em>Refused cas</em> (those whose comparison failed) are ignored at first. A violation among
- * the other operations is certain. Afterwards, each refused cas must be put where the register does
- * not have the value that it expected. For that, each operation gets the earliest point that the
- * order allows. A refused cas then fits, unless the register had the expected value during its
- * whole interval. If one does not fit, {@link Mending} repairs the order around it. If that fails,
- * there is no verdict and a search must decide.
+ * <p><em>Refused cas operations</em> (those whose comparison failed) are ignored at first. If the
+ * other operations already contradict each other, the history is not linearizable. Otherwise, each
+ * refused cas must be put where the register does not have the value that it expected. For that,
+ * each operation gets the earliest point that the order allows. A refused cas then fits, unless the
+ * register had the expected value during its whole interval. If one does not fit, {@link Mending}
+ * repairs the order around it. If that fails, there is no verdict and a search must decide.
  */
 final class UniqueValues {
     private static final int NONE = -1;
@@ -223,8 +225,8 @@ final class UniqueValues {
                     return outcome;
                 }
             }
-            // Reads of one value have no order among themselves, so compare all of them before
-            // adding any.
+            // Reads of one value have no order among themselves, so check all of them against
+            // the block before adding any of them to it.
             for (int read = readFrom[value]; read != NONE; read = nextRead[read]) {
                 if (part.returns()[read] < lastCall[number]) {
                     return impossible(
@@ -306,7 +308,9 @@ final class UniqueValues {
         return null;
     }
 
-    /** Returns the forward block with the greatest f below an event's index, or NONE. */
+    /**
+     * Returns the forward block with the greatest f below the event index {@code place}, or NONE.
+     */
     private int lastStartingBefore(int[] forward, int place) {
         int low = 0;
         int high = forward.length;
@@ -349,7 +353,10 @@ final class UniqueValues {
 
     // ---- a linearization
 
-    /** Puts each block at its earliest possible point and returns the resulting order. */
+    /**
+     * Puts each block at its earliest possible point, adds the refused cas operations, and returns
+     * the resulting order. Returns null if a refused cas could not be placed.
+     */
     private @Nullable Outcome order() {
         int[] forward = forwardBlocks();
         int[] point = new int[blockCount];

@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts how often a configuration has used each class (set of equal crashed operations). A usage
- * is a number that stands for one list of such counts; usage 0 means that nothing was used. A
- * thousand crashed writes of the same value cost no more than one, because they are counted and not
- * kept as pending operations.
+ * Counts the crashed operations (those with an unknown outcome) that a search has used to explain a
+ * history. Equal crashed operations form a class, and each class has one count. A usage is a number
+ * that stands for one list of such counts; usage 0 means that nothing was used. A thousand crashed
+ * writes of the same value cost no more than one, because they are counted and not kept as pending
+ * operations.
  *
  * <p>If values are unique, there are as many classes as crashed operations, and two usages usually
  * differ only in the latest classes. So a usage keeps its counts in chunks. A new usage copies the
@@ -34,7 +35,8 @@ final class Usages {
     private long sizeBytes;
 
     /**
-     * One set of counts, equal by content. The hash is a sum, so that adding a use can update it.
+     * One count for each class. Two objects are equal if their counts are equal. The hash is a sum,
+     * so {@link #plusOne} can update it with one addition.
      */
     private static final class Counts {
         final int[][] chunks;
@@ -70,14 +72,14 @@ final class Usages {
         }
 
         /**
-         * Returns whether no count is greater than in {@code more}. With equal totals, that is
-         * equality.
+         * Returns whether no count is greater than in {@code more}. If the totals are also equal,
+         * all counts are equal.
          */
         boolean within(Counts more) {
             for (int i = 0; i < chunks.length; i++) {
                 int[] mine = chunks[i];
                 int[] theirs = more.chunk(i);
-                // Returns at once if they are the same object.
+                // Arrays.equals returns at once for a shared chunk.
                 boolean equal = Arrays.equals(mine, theirs);
                 for (int j = 0; !equal && j < CHUNK_LENGTH; j++) {
                     if (mine[j] > theirs[j]) {

@@ -17,19 +17,19 @@ public sealed interface Verdict {
     record Violation(long operationCount, Explanation explanation) implements Verdict {}
 
     /**
-     * The check could not decide, usually because the budget ended. {@code reason} says why, and
-     * how far the check got.
+     * The check could not decide, usually because it ran out of time or memory. {@code reason} says
+     * why, and how far the check got.
      */
     record Unknown(long operationCount, String reason) implements Verdict {}
 
     /**
      * Why a history is impossible, in words and as data.
      *
-     * @param summary one or more sentences that name the operations which contradict each other.
-     *     Numbers of operations and events are indexes in the history
-     * @param events the events of the smallest impossible sub-history that was found, in order. If
-     *     an operation's completion is missing, its outcome is unknown (it crashed), or it had not
-     *     ended at the last of these events
+     * @param summary one or more sentences that name the operations which contradict each other. It
+     *     refers to operations and events by their indexes in the history
+     * @param events the events of the smallest impossible sub-history that was found, in order. An
+     *     operation has no completion here if it crashed (its outcome is unknown) or was still
+     *     running at the last of these events
      * @param operations the same sub-history by operation, in the order of the invocations
      * @param deadEnd where a search of that sub-history gets stuck; null if it was not searched
      */
@@ -53,8 +53,9 @@ public sealed interface Verdict {
      *
      * @param completion null if the operation crashed or had not ended at the violation
      * @param words a description such as "read 412 by process 13 returned 3"
-     * @param accused whether the summary names the operation as part of the contradiction. If only
-     *     a search found the violation, this is the operation whose answer cannot be explained
+     * @param accused whether the summary names the operation as part of the contradiction. If the
+     *     checker knows no such contradiction, it accuses the operation whose answer cannot be
+     *     explained
      */
     record Involved(
             HistoryEvent invocation,
@@ -67,7 +68,7 @@ public sealed interface Verdict {
      *
      * @param at that completion
      * @param possible some of the states that were possible at that moment, each with one order of
-     *     operations that leads there: the longest linearizable prefixes
+     *     operations that leads there
      * @param possibleCount how many states were possible
      */
     record DeadEnd(HistoryEvent at, List<Possible> possible, int possibleCount) {

@@ -1,8 +1,9 @@
 /**
- * Decides whether a history is linearizable with respect to a model, within a budget, and explains
- * why not.
+ * Decides whether a history is linearizable with respect to a model, and explains any violation. A
+ * budget limits the time and memory of a check.
  *
- * <p>This package must not know files or clusters. Start reading at {@link raft.checker.Checker}.
+ * <p>This package must not use files or depend on clusters. Start reading at {@link
+ * raft.checker.Checker}.
  */
 @NullMarked
 package raft.checker;

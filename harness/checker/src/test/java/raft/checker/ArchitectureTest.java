@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 
 import org.junit.jupiter.api.Test;
 
-/** Other projects use this module alone, so it needs nothing but the JDK. */
+/** Other projects use this module on its own, so it must depend only on the JDK. */
 final class ArchitectureTest {
     private static final JavaClasses CHECKER =
             new ClassFileImporter()

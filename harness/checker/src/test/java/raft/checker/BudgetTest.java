@@ -31,12 +31,12 @@ class BudgetTest {
     private static final Set<String> ANSWERED = Set.of("read", "get", "dequeue", "acquire");
 
     /**
-     * How often the clock may be read after the time has run out. Each running phase must read it
-     * to notice the end.
+     * How often the clock may be read after the time has run out. Each running phase of the check
+     * must read the clock to notice that time is up.
      */
     private static final long LOOKS_AFTER_THE_END = 20;
 
-    @ParameterizedTest(name = "{0} at a time, values from {2}, {3} crashed, stale {4}")
+    @ParameterizedTest(name = "{0} clients, {2} values (0: unique), crash share {3}, stale at {4}")
     @CsvSource({
         "10, 300000, 0, 0.01, -1",
         "10, 300000, 0, 0.01, 0.5",
@@ -135,7 +135,10 @@ class BudgetTest {
         }
     }
 
-    /** Runs the general search and ends its budget at this step of the model. */
+    /**
+     * Runs the general search and ends its time budget when it calls the model's step function for
+     * the {@code lastStep}-th time.
+     */
     private static Verdict generally(List<HistoryEvent> events, Model model, int lastStep) {
         return stopped(events, model, lastStep, Check.Options.GENERAL);
     }
@@ -223,7 +226,7 @@ class BudgetTest {
         assertThat(said).doesNotContain("OutOfMemoryError").doesNotContain("Exception");
     }
 
-    /** Runs in the child JVM: checks that need more memory than it has. */
+    /** The main class of the child JVM. Its checks need more memory than that JVM has. */
     static final class SmallHeap {
         private SmallHeap() {}
 

@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Tests the histories in histories/corpus: checked as a whole, checked event by event, and
- * explained.
+ * Checks each history in histories/corpus twice: as a whole and event by event. Also tests the
+ * explanations of the violations.
  */
 class CorpusTest {
     private static final Path FOLDER = Path.of("../../histories/corpus");
@@ -57,8 +57,7 @@ class CorpusTest {
         assertThat(verdict).isInstanceOf(Verdict.Violation.class);
         Verdict.Explanation why = ((Verdict.Violation) verdict).explanation();
         HistoryEvent last = why.events().getLast();
-        // In the corpus, each operation without a completion has its own process. So process
-        // numbers may differ from those in the description.
+        // Process numbers in the corpus may differ from those in the description.
         assertThat(words)
                 .as("the operation that nothing can explain")
                 .containsPattern(
@@ -69,7 +68,8 @@ class CorpusTest {
                                 + last.f()
                                 + " \\d+ by process \\d+ returned "
                                 + Pattern.quote(last.value().toString()));
-        assertThat(words).contains("* seed: ", "* planted bug: ", "* again: `./raft test");
+        assertThat(words)
+                .contains("* seed: ", "* planted bug: ", "* to run it again: `./raft test");
         boolean docker = file.getFileName().toString().startsWith("docker-");
         assertThat(words).contains("* cluster: " + (docker ? "docker" : "sim"));
     }

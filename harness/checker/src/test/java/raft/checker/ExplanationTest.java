@@ -27,13 +27,13 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Tests the explanations of violations: true, in plain words, and as small as {@link Explainer} can
- * make them.
+ * Checks that the explanations of violations are true, in plain words, and as small as {@link
+ * Explainer} can make them.
  */
 class ExplanationTest {
     private static final int SHOWN_MOST = 12;
 
-    /** Uses a clock that leaves the same time for the explanation on every machine. */
+    /** Checks a history with a fake clock, so the result does not depend on the machine's speed. */
     private static Verdict checked(List<HistoryEvent> events, Model model) {
         var meter = new Meter(Budget.DEFAULT, Checker.Progress.NONE, new CountingClock());
         return new Check(events, model, Check.Options.DEFAULT, meter).run();
@@ -44,9 +44,8 @@ class ExplanationTest {
         try (Stream<Path> files = Files.list(Path.of("../../histories/corpus/bad"))) {
             return files.sorted().toList().stream()
                     .filter(file -> file.toString().endsWith(".jsonl"))
-                    // In violations from test runs, one answer can depend on dozens of operations.
-                    // The size
-                    // of their explanations depends on the available time.
+                    // Skip histories from test runs. There, one answer can depend on dozens of
+                    // operations, so the size of the explanation depends on the available time.
                     .filter(file -> !file.getFileName().toString().matches("(sim|docker)-.*"))
                     .map(f -> DynamicTest.dynamicTest(f.toString(), () -> explains(f)));
         }
@@ -134,7 +133,7 @@ class ExplanationTest {
         isSmallest(why, model);
     }
 
-    /** Checks that no pure operation can be left out. */
+    /** Checks that the contradiction disappears if any read-only operation is left out. */
     private static void isSmallest(Verdict.Explanation why, Model model) {
         for (Verdict.Involved one : why.operations()) {
             Operation operation = Preparation.operation(one.invocation(), one.completion(), model);
@@ -245,7 +244,7 @@ class ExplanationTest {
         var violation = (Verdict.Violation) checked(events, Models.named("lock"));
 
         assertThat(violation.explanation().summary())
-                .matches("(?s)Broken lock of key 3: process [12] and process [12] held it.*");
+                .matches("(?s)Broken lock of key 3: process [12] and process [12] held the lock.*");
     }
 
     @Test

@@ -33,7 +33,10 @@ class FuzzTest {
         return Long.getLong("raft.fuzz.seed", System.nanoTime());
     }
 
-    /** Returns all models, or only those in -Draft.fuzz.models. Use it to split a nightly test. */
+    /**
+     * Returns all models, or only those in -Draft.fuzz.models. That property can split a nightly
+     * test by model.
+     */
     static List<Model> models() {
         List<String> named = List.of(System.getProperty("raft.fuzz.models", "").split(","));
         return Samples.models().stream()

@@ -115,8 +115,8 @@ class LiveCheckerTest {
     }
 
     /**
-     * The beam search must be wide enough: if it keeps only 64 configurations, it gives up on each
-     * of these histories.
+     * The beam search must be wide enough: if it keeps only 64 candidate states, it gives up on
+     * each of these histories.
      */
     @Test
     void followsManyProcessesWithCrashedOperations() {

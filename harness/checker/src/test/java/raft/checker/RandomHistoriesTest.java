@@ -13,7 +13,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Tests the generator of the benchmarks, and the searches with more operations than in FuzzTest.
+ * Tests the generator that makes random histories for the benchmarks. This also tests the searches
+ * on longer histories than FuzzTest uses.
  */
 class RandomHistoriesTest {
     private static final Budget BUDGET = new Budget(Duration.ofSeconds(1), 1L << 29);

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Tests that the algorithms that need no search decide many small histories, and also highly
- * concurrent ones.
+ * Tests the shortcuts: algorithms that check a history without a search. They must reach a verdict
+ * on many small histories, and also on highly concurrent ones.
  */
 class ShortCutTest {
     static List<Model> models() {
@@ -47,7 +47,7 @@ class ShortCutTest {
         assertThat(decided).as(model.name()).isGreaterThan(model == Models.SET ? 150 : 250);
     }
 
-    /** With 16 operations open all the time, a search would have to try their orders. */
+    /** With up to 17 concurrent operations, a search would have to try many orders. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
     void decideLongWideHistories(Model model) {

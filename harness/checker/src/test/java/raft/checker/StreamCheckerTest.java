@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Tests that the stream checker is never wrong and stays within its budget. It reads a history
- * repeatedly instead of keeping it in memory.
+ * Tests that the stream checker is never wrong and stays within its budget. This checker reads a
+ * history repeatedly instead of keeping it in memory.
  */
 class StreamCheckerTest {
     private static final HistoryHeader HEADER =
@@ -83,7 +83,7 @@ class StreamCheckerTest {
 
     /**
      * With twenty processes and crashes, the beam search gives up sooner or later, whatever its
-     * width. The stale read must still be found.
+     * width. The checker must still find a stale read.
      */
     @Test
     void findsAStaleReadAmongManyCrashedOperations() throws IOException {
@@ -133,7 +133,8 @@ class StreamCheckerTest {
     }
 
     /**
-     * The events take 60 MB, and the JVM has a heap of 24 MB. Both histories must still be decided.
+     * The events take 60 MB, and the JVM has a heap of 24 MB. The checker must still decide a valid
+     * history and one with a stale read, in every format.
      */
     @Test
     void decidesAHistoryLargerThanTheHeap() throws IOException, InterruptedException {

@@ -27,7 +27,8 @@ final class WithdrawnAccusationTest {
     }
 
     /**
-     * A faked short cut reports a false violation for key "a", and the general search corrects it.
+     * The test makes {@code withoutSearch} report a false violation for key "a". The general search
+     * withdraws it. The checker must still find the real violation in key "b".
      */
     @Test
     void otherKeysAreStillJudged() {

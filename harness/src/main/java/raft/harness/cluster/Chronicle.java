@@ -21,7 +21,7 @@ public final class Chronicle {
     private long eventCount;
     private long lastTimeNanos;
 
-    /** Records the start of an operation. */
+    /** Returns the event for the start of an operation. */
     public HistoryEvent invoked(Invocation asked, long nowNanos) {
         return event(
                 nowNanos,
@@ -36,7 +36,7 @@ public final class Chronicle {
                 0);
     }
 
-    /** Records the end of an operation. */
+    /** Returns the event for the end of an operation. */
     public HistoryEvent ended(Completion.Operation ended, long nowNanos) {
         Invocation asked = ended.invocation();
         return event(
@@ -53,7 +53,7 @@ public final class Chronicle {
     }
 
     /**
-     * Records the request to inject or heal a fault.
+     * Returns the event for a request to inject or heal a fault.
      *
      * @param inject true to inject, false to heal
      */
@@ -62,7 +62,7 @@ public final class Chronicle {
         return fault(Type.INVOKE, inject, fault, words, null, nowNanos);
     }
 
-    /** Records the outcome of injecting or healing a fault. */
+    /** Returns the event for the outcome of injecting or healing a fault. */
     public HistoryEvent faultChanged(
             ActiveFault fault, boolean inject, FaultOutcome outcome, long nowNanos) {
         Type type =

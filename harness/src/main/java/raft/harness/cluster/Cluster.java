@@ -67,7 +67,7 @@ public interface Cluster extends AutoCloseable {
 
     /**
      * Returns whether the cluster must accept a write after each fault, before the next one begins.
-     * Otherwise the next fault could free a stuck cluster, and hide its bug.
+     * Without this rule, the next fault could get a stuck cluster going again and hide the bug.
      */
     default boolean mustRecover() {
         return false;

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
  * A cluster that can show the user the internal state of its nodes. This state is not part of a
  * history.
  *
- * <p>Only the thread that owns the cluster may call it. No method blocks or fails. If a node does
- * not answer in time, its part of the result says so.
+ * <p>Only the thread that owns the cluster may call these methods. No method blocks or fails. If a
+ * node does not answer in time, its part of the result says so.
  */
 public interface Inspection {
     /**
@@ -20,7 +20,7 @@ public interface Inspection {
     CompletableFuture<List<NodeStatus>> statuses(long timeoutMillis);
 
     /**
-     * Returns a part of every node's log, sorted by node name.
+     * Returns a part of every node's Raft log, sorted by node name.
      *
      * @param fromIndex first log index, ≥ 1
      * @param count maximum number of entries, ≥ 1

@@ -1,7 +1,7 @@
 package raft.harness.cluster;
 
 /**
- * One entry of a node's log, for display.
+ * One entry of a node's Raft log, for display.
  *
  * @param index ≥ 1
  * @param term ≥ 1

@@ -6,12 +6,12 @@ import java.util.Set;
 
 /**
  * Decides how an operation that ended is recorded in a history: {@code ok}, {@code fail} or {@code
- * info}. All kinds of clusters use this table, and no other code may decide it.
+ * info}. All kinds of clusters leave this decision to this class.
  *
- * <p>It prevents two mistakes. An operation that may still take effect must not be {@code fail}, or
- * the checker would report errors in a correct system. An operation that certainly did not happen
- * must not be {@code info}: the checker could assume that it happened at any time, and would miss
- * errors.
+ * <p>The class prevents two mistakes. An operation that may still take effect must not be {@code
+ * fail}, or the checker would report errors in a correct system. An operation that certainly did
+ * not happen must not be {@code info}: the checker could assume that it happened at any time, and
+ * would miss errors.
  */
 public final class Outcomes {
     /** How an operation can end from the client's point of view. */
@@ -50,7 +50,7 @@ public final class Outcomes {
         }
 
         /**
-         * Returns the error text for the history: a fixed word that can be counted, then the
+         * Returns the error text for the history: this ending's fixed name, followed by the
          * details.
          *
          * @param detail details, or ""

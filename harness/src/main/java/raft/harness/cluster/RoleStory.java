@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Explains a node's role with the changes that all nodes reported: votes, elections, timeouts. */
+/** Explains how a node got its role, from the role changes and votes that the nodes reported. */
 public final class RoleStory {
     /**
      * One sentence, without a full stop, and its time on the clock of the node that reported the

@@ -59,13 +59,13 @@ final class Compose {
      * Runs a command.
      *
      * @return its standard output
-     * @throws IOException if it fails; the message is the command's own
+     * @throws IOException if the command fails; the message quotes its error output
      */
     String run(List<String> arguments) throws IOException {
         return run(null, arguments);
     }
 
-    /** Runs a command against the engine at this address, or the default engine if it is null. */
+    /** Runs a command against the Docker engine at this address; null means the default engine. */
     String run(@Nullable URI engine, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(name);
         command.addAll(arguments);

@@ -35,8 +35,8 @@ import java.util.stream.Stream;
  */
 final class ComposeFile {
     /**
-     * Settings that the lab removes or replaces. Some configure the network, which another
-     * container owns. The others would get in the way of the test.
+     * Settings that the lab removes or replaces. Some configure the network, which the lab sets up
+     * itself. The others would get in the way of the test.
      */
     private static final List<String> REPLACED =
             List.of(
@@ -160,8 +160,8 @@ final class ComposeFile {
                     name
                             + " uses network_mode: "
                             + mode
-                            + ", but the lab must own its network; remove this line, for example in"
-                            + " a copy of the file");
+                            + ", but the lab must set up the network; remove this line, for example"
+                            + " in a copy of the file");
         }
         for (String setting : List.of("volumes_from", "pid", "ipc")) {
             for (String value : texts(service.path(setting))) {
@@ -305,7 +305,8 @@ final class ComposeFile {
     /**
      * Returns the file for one run.
      *
-     * @param copies folder for copies of this machine's files that services may change
+     * @param copies folder for copies of mounted host files, so that services cannot change the
+     *     originals
      */
     String forRun(Deployment.Site site, Path copies) throws IOException {
         ObjectNode file = tree.deepCopy();

@@ -35,7 +35,7 @@ import java.util.function.LongSupplier;
  * <p>The user's own containers and volumes are not touched: each run has new ones.
  */
 public final class ComposedSystem implements SystemUnderTest, Deployment {
-    /** How long to wait for a leader after the first operations work. */
+    /** How long to wait for a leader once the first operations have succeeded. */
     private static final long LEADER_MILLIS = 10_000;
 
     private final Compose compose;
@@ -102,7 +102,7 @@ public final class ComposedSystem implements SystemUnderTest, Deployment {
 
     @Override
     public Start start(Placement placement) {
-        throw new IllegalStateException("Compose starts " + placement.node());
+        throw new IllegalStateException("Compose, not the lab, must start " + placement.node());
     }
 
     @Override

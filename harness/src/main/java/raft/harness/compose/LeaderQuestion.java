@@ -112,14 +112,14 @@ final class LeaderQuestion {
             answers.forEach((node, answer) -> last.add(node + ": " + answer.words));
         }
         throw new IOException(
-                "operations work, but --leader finds no leader; the last answers were: "
+                "the cluster answers clients, but --leader finds no leader; the last answers were: "
                         + String.join("; ", last));
     }
 
     /**
-     * Returns the node's answer. If it takes longer than {@code patienceMillis}, the previous
-     * answer is used if it is recent, so a slow command works too. Errors give an answer with an
-     * unknown role.
+     * Returns the node's answer. If none arrives within {@code patienceMillis}, returns the
+     * previous answer, so that a slow command works too. The role is unknown after an error, or if
+     * there is no recent answer.
      */
     synchronized CompletableFuture<Answer> ask(
             HttpClient http, String node, InetSocketAddress address, long patienceMillis) {
@@ -151,7 +151,7 @@ final class LeaderQuestion {
         return kept;
     }
 
-    /** Gives a non-leader the newest leader's term, so the lab knows that this system has terms. */
+    /** Gives the newest leader's term to a node that does not claim to lead. */
     private synchronized Answer inNewestTerm(Answer answer) {
         return answer.leads()
                 ? answer

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Protects host files and folders that a service could change. The service gets a copy, or a new
- * volume if the folder is empty or missing. Mounts that are read-only stay as they are.
+ * Protects host files and folders that a Compose service could change. The service gets a copy, or
+ * a new volume if the folder is empty or missing. Mounts that are read-only stay as they are.
  */
 final class Mounts {
     /** Largest mount that is copied. A larger one probably holds data, not settings. */
@@ -42,7 +42,7 @@ final class Mounts {
                     mount.remove(List.of("source", "bind"));
                 } else {
                     Path copy = copies.resolve(Integer.toString(i));
-                    // A copy of a link would still lead to the original.
+                    // A copy of a symbolic link would still lead to the original.
                     copy(name, source.toRealPath(), copy);
                     mount.put("source", copy.toAbsolutePath().toString());
                 }
@@ -81,7 +81,8 @@ final class Mounts {
 
     private static void copy(String name, Path source, Path copy) throws IOException {
         String advice =
-                "; the lab only copies small files, so mount it read-only (:ro) or use a volume";
+                "; the lab gives the service a copy to protect the original, but copies only small"
+                        + " files and folders, so mount it read-only (:ro) or use a volume";
         if (!Files.isDirectory(source) && !Files.isRegularFile(source)) {
             throw new IOException(name + " may write to " + source + advice);
         }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Common base of {@link DockerCluster}, which this process started, and {@link GuestCluster}, which
- * another process started. It observes the nodes and collects completions.
+ * another process started. It observes the nodes and queues all results for {@link #poll}.
  */
 abstract class ContainerCluster implements Cluster, Inspection {
     /** A node that has not answered after this time counts as unreachable. */

@@ -37,7 +37,8 @@ import java.util.function.Consumer;
  * A cluster of one to nine initial members, and up to nine spare nodes. Each node has its own pod
  * of two containers. The pods share a network that belongs only to this run.
  *
- * <p>Methods that start something return at once; the results arrive through {@link #poll}.
+ * <p>Methods that start an operation or a fault return at once; the results arrive through {@link
+ * #poll}.
  *
  * <p>Any thread may call {@link #close} at any time, for example a shutdown hook.
  */

@@ -73,7 +73,7 @@ public final class Doctor {
      * One check and its result.
      *
      * @param name one word
-     * @param needed whether {@code ./raft test} cannot run without it
+     * @param needed whether a test on containers needs this check to pass
      * @param found what the check saw
      * @param remedy the command that fixes it, or "" if nothing needs fixing
      */
@@ -180,11 +180,11 @@ public final class Doctor {
                 "cpu-quota",
                 quota ? State.OK : State.MISSING,
                 false,
-                "CPU limits: " + (quota ? "work" : "the kernel has no CFS bandwidth"),
+                "CPU limits: " + (quota ? "work" : "the kernel lacks CFS bandwidth control"),
                 quota
                         ? ""
-                        : "boot a kernel with CONFIG_CFS_BANDWIDTH; without it resources-cpu is"
-                                + " skipped");
+                        : "boot a kernel with CONFIG_CFS_BANDWIDTH; otherwise the fault"
+                                + " resources-cpu is skipped");
         boolean memory = Boolean.TRUE.equals(info.getMemoryLimit());
         add(
                 "memory-limit",
@@ -194,12 +194,13 @@ public final class Doctor {
                         + (memory
                                 ? "work"
                                         + (Boolean.TRUE.equals(info.getSwapLimit())
-                                                ? ", with swap"
-                                                : ", without swap")
+                                                ? ", also for swap"
+                                                : ", but not for swap")
                                 : "the kernel does not account for memory"),
                 memory
                         ? ""
-                        : "boot with cgroup_enable=memory; without it resources-memory is skipped");
+                        : "boot with cgroup_enable=memory; otherwise the fault resources-memory is"
+                                + " skipped");
         Path controller =
                 Path.of(second ? "/sys/fs/cgroup/cgroup.controllers" : "/sys/fs/cgroup/blkio");
         boolean blkio = Files.exists(controller);
@@ -261,8 +262,8 @@ public final class Doctor {
                 outlook.words(),
                 possible
                         ? ""
-                        : "docker pull debian:bookworm-slim, or ./raft test once as root on Debian"
-                                + " or Ubuntu");
+                        : "docker pull debian:bookworm-slim, or run ./raft test once as root on"
+                                + " Debian or Ubuntu");
         if (outlook.net() == null) {
             unknown("not checked until the images are built");
             return;
@@ -376,7 +377,7 @@ public final class Doctor {
                 false,
                 PacketRules.trial(),
                 "delay, duplication, reordering and corruption of packets",
-                "modprobe nfnetlink_queue xt_NFQUEUE; without it these are recorded as skipped");
+                "modprobe nfnetlink_queue xt_NFQUEUE; otherwise these faults are skipped");
         trial(
                 shell,
                 "sch_tbf",
@@ -392,7 +393,7 @@ public final class Doctor {
                 "tc qdisc add dev lo root handle 1: htb default 1 && tc class add dev lo parent 1:"
                         + " classid 1:10 htb rate 1mbit; s=$?; tc qdisc del dev lo root; (exit $s)",
                 "bandwidth limits per link",
-                "modprobe sch_htb; without it packets-rate is skipped");
+                "modprobe sch_htb; otherwise the fault packets-rate is skipped");
         trial(
                 shell,
                 "cls_u32",
@@ -400,8 +401,8 @@ public final class Doctor {
                 "tc qdisc add dev lo root handle 1: htb default 1 && tc filter add dev lo parent"
                         + " 1: protocol ip prio 1 u32 match ip dst 127.0.0.9/32 flowid 1:10; s=$?;"
                         + " tc qdisc del dev lo root; (exit $s)",
-                "telling links apart by address",
-                "modprobe cls_u32; without it packets-rate is skipped");
+                "address filters for bandwidth limits",
+                "modprobe cls_u32; otherwise the fault packets-rate is skipped");
         trial(
                 shell,
                 "faketime",
@@ -416,7 +417,7 @@ public final class Doctor {
                 false,
                 "LD_PRELOAD=/opt/faults/lib/libdisk.so date",
                 "disk faults",
-                "./raft clean --images; the next run rebuilds the image with its library");
+                "./raft clean --images; the next run rebuilds the image with libdisk");
     }
 
     /** Creates and removes a network with both IPv4 and IPv6. */
@@ -444,7 +445,7 @@ public final class Doctor {
                         + (reason.isEmpty() ? "work" : "unavailable (" + reason + ")"),
                 reason.isEmpty()
                         ? ""
-                        : "sysctl -w net.ipv6.conf.all.disable_ipv6=0; without it only IPv4 is"
+                        : "sysctl -w net.ipv6.conf.all.disable_ipv6=0; otherwise only IPv4 is"
                                 + " used");
     }
 
@@ -460,7 +461,7 @@ public final class Doctor {
                 answer.ok()
                         ? use + ": works in a container"
                         : use
-                                + ": not supported by this kernel"
+                                + ": does not work in a container"
                                 + (said.isEmpty() ? "" : " (" + said + ")"),
                 answer.ok() ? "" : remedy);
     }
@@ -477,7 +478,7 @@ public final class Doctor {
                     paused ? State.OK : State.MISSING,
                     true,
                     "process pauses: " + (paused ? "work" : "do not take effect"),
-                    paused ? "" : "mount -t cgroup2 cgroup2 /sys/fs/cgroup, then restart");
+                    paused ? "" : "mount -t cgroup2 cgroup2 /sys/fs/cgroup, then restart Docker");
         } catch (RuntimeException e) {
             add(
                     "freezer",

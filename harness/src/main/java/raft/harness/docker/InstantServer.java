@@ -32,11 +32,11 @@ import java.util.concurrent.ConcurrentMap;
 
 /**
  * A fake store for measuring the speed of the harness. It speaks the client protocol on a loopback
- * port and answers every request at once from a map in memory. No system under test can be faster,
- * so the throughput against this server is the limit of the harness.
+ * port and answers every request at once from a map in memory. So the throughput against this
+ * server shows how fast the harness itself is.
  *
- * <p>One thread serves all connections, to leave the shared processors to the harness. Each map
- * operation is atomic, so the server is linearizable and its histories are valid.
+ * <p>One thread serves all connections, so that the other processors stay free for the harness.
+ * Each map operation is atomic, so the server is linearizable and its histories are valid.
  */
 public final class InstantServer implements AutoCloseable {
     /**

@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
  * etcd, version 3.4 or later, usually with three or five members.
  *
  * <p>The option {@code reads} is {@code linearizable} (the default) or {@code serializable}. A
- * member answers serializable reads from its own data, without asking the others. During partitions
- * such reads are stale, and a run must detect that.
+ * member answers serializable reads from its own data, without asking the others. During a
+ * partition such reads can be stale, which the lab reports as a violation.
  */
 public final class EtcdSystem implements SystemUnderTest {
     static final Set<String> FUNCTIONS = Set.of("read", "write", "cas", "delete");
@@ -129,8 +129,8 @@ public final class EtcdSystem implements SystemUnderTest {
     }
 
     /**
-     * Reads the answer of {@code /v3/maintenance/status}. etcd does not report candidates, so a
-     * node that knows no leader is reported as a candidate.
+     * Reads the answer of {@code /v3/maintenance/status}. The answer does not say whether a node is
+     * a candidate, so this method assumes that a node without a leader is one.
      */
     NodeStatus read(String node, int httpStatus, String body) {
         JsonNode json;
@@ -161,7 +161,7 @@ public final class EtcdSystem implements SystemUnderTest {
                 body);
     }
 
-    /** Reads a number. The gateway writes 64-bit numbers as strings and omits zeros. */
+    /** Reads a number. etcd's JSON gateway writes 64-bit numbers as strings and omits zeros. */
     private static long number(JsonNode json, String field) {
         return Long.parseLong(json.path(field).asString("0"));
     }

@@ -1,6 +1,7 @@
 /**
  * etcd as a system under test. It is installed from Debian's package and used through its JSON
- * gateway. antietcd uses the same clients. The package is also an example for adding other systems.
+ * gateway. antietcd, another store that speaks etcd's JSON protocol, is tested with the same client
+ * code. The package is also an example for adding other systems.
  *
  * <p>This package must not depend on containers or our own node. Start reading at {@link
  * raft.harness.etcd.EtcdSystem}.

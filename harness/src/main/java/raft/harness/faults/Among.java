@@ -112,9 +112,9 @@ record Among(List<String> order, int voterCount) {
     }
 
     /**
-     * Arranges the voters in a ring. Each node hears only the bare majority around it, which
-     * includes itself. If this majority has an even size, the node cannot be in its middle, so some
-     * links are cut in only one direction.
+     * Arranges the voters in a ring. Each voter hears only its nearest neighbours, just enough to
+     * form a majority with them. If it needs an odd number of neighbours, it hears one more on one
+     * side, so some links are cut in only one direction.
      */
     FaultAction ring() {
         List<Link> cut = new ArrayList<>();

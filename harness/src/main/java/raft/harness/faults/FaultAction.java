@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A fault with all details decided: the links or nodes that it affects, and its numbers. This is
- * all that a cluster must understand. If a cluster does not support an action, it answers with
- * {@link FaultOutcome.Status#SKIPPED} and the reason.
+ * A fault with all details decided: the links or nodes that it affects, and values such as a delay.
+ * A cluster needs nothing else to inject the fault. If a cluster does not support an action, it
+ * answers with {@link FaultOutcome.Status#SKIPPED} and the reason.
  *
  * <p>Most actions last until they are healed; their comments say what healing means. Actions of
  * several faults may be active at the same time, even on the same node or link. Healing one leaves
@@ -24,8 +24,8 @@ public sealed interface FaultAction {
     }
 
     /**
-     * Returns the nodes that cannot work with a majority while this lasts, because they are down,
-     * frozen, removed or cut off.
+     * Returns the nodes that are down, frozen, removed or cut off from a majority while this action
+     * is active.
      *
      * @param voters the cluster's current voters
      */
@@ -76,7 +76,7 @@ public sealed interface FaultAction {
     }
 
     /**
-     * Cuts and opens the links repeatedly, starting with a cut.
+     * Cuts and restores the links repeatedly, starting with a cut.
      *
      * @param periodMillis time from one cut to the next; the links are cut for half of it
      */
@@ -443,8 +443,8 @@ public sealed interface FaultAction {
 
     /**
      * Makes the next sync of each node fail once. The data that it should have made durable is
-     * lost. Later syncs succeed, as on Linux after a failed write to the disk, so a correct node
-     * stops at once. Healed by starting nodes that ended.
+     * lost. As on Linux, later syncs succeed although the data is gone. A correct node therefore
+     * stops instead of retrying. Healed by starting nodes that ended.
      */
     record FailedSync(List<String> nodes) implements Disk {
         public FailedSync {
@@ -540,7 +540,7 @@ public sealed interface FaultAction {
         }
     }
 
-    /** Makes each node take a snapshot and delete the log before it. */
+    /** Makes each node take a snapshot and compact its log. */
     record TakeSnapshot(List<String> nodes) implements RaftCommand {
         public TakeSnapshot {
             nodes = List.copyOf(nodes);

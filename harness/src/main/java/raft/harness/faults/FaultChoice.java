@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The faults that the user asked for: whole families, single kinds and recipes.
+ * The faults that the user asked for. The user can name a kind of fault ("clock-jump"), a family of
+ * kinds ("partition"), or a {@link Recipe}, which is a predefined sequence of faults.
  *
  * @param requests in the order of the command line
  */
@@ -29,9 +30,8 @@ public record FaultChoice(List<Request> requests) {
      * @param label the name that the user wrote, for example "partition" or "clock-jump"
      * @param kinds the kinds from which a plan may choose
      * @param recipes the recipes from which a plan may choose, in their usual order
-     * @param insisted whether the run needs a proven fault of this request even if the cluster
-     *     skips all its faults. This is false for "all", which means everything that the cluster
-     *     supports
+     * @param insisted whether the run lacks evidence if the cluster skips every fault of this
+     *     request. This is false for "all", which means everything that the cluster supports
      */
     public record Request(
             String label, Set<FaultKind> kinds, List<Recipe> recipes, boolean insisted) {
@@ -104,8 +104,8 @@ public record FaultChoice(List<Request> requests) {
     }
 
     /**
-     * Adds the recipes for programs to the requested families. Each recipe becomes a request of its
-     * own, so that every plan contains it.
+     * Adds each recipe that is meant for programs ({@link Recipe#isForPrograms}), if its family was
+     * requested. The recipe becomes a request of its own, so that every plan contains it.
      */
     public FaultChoice forPrograms() {
         List<String> labels = requests.stream().map(Request::label).toList();
@@ -124,7 +124,7 @@ public record FaultChoice(List<Request> requests) {
      * Reads the command line's form: families, kinds and recipes separated by commas, {@code none},
      * or {@code all}.
      *
-     * @throws IllegalArgumentException if a name is unknown; the message lists the valid ones
+     * @throws IllegalArgumentException if a name is unknown; the message suggests valid names
      */
     public static FaultChoice parse(String text) {
         Map<String, Request> requests = new LinkedHashMap<>();
@@ -169,7 +169,7 @@ public record FaultChoice(List<Request> requests) {
                 Stream.of(Recipe.values()).map(Recipe::label));
     }
 
-    /** Lists the kinds of the family that the user probably meant, otherwise the families. */
+    /** Returns the message for an unknown name. It suggests similar names, or else all families. */
     private static String unknown(String word) {
         String families =
                 Stream.of(Family.values()).map(Family::label).collect(Collectors.joining(", "));
@@ -183,9 +183,7 @@ public record FaultChoice(List<Request> requests) {
                 + (near.isEmpty() || first.isEmpty() ? families + ", all, none" : near);
     }
 
-    /**
-     * Returns the choice that matches a plan: each family in the plan, with the kinds that it uses.
-     */
+    /** Returns a choice of exactly the kinds that a plan uses, with one request per family. */
     public static FaultChoice ofPlan(FaultPlan plan) {
         Map<Family, Set<FaultKind>> kinds = new EnumMap<>(Family.class);
         for (PlannedFault fault : plan.faults()) {
@@ -230,9 +228,9 @@ public record FaultChoice(List<Request> requests) {
     }
 
     /**
-     * Removes the kinds that a cluster does not support, and the recipes that need them. A request
-     * that would become empty is removed. An insisted request stays unchanged instead, so that the
-     * run reports its fault as skipped.
+     * Removes the kinds that a cluster does not support, and the recipes that need them. If nothing
+     * of a request is left, the request is removed, unless it is {@link Request#insisted}. Then it
+     * stays unchanged, so that the run reports its fault as skipped.
      */
     public FaultChoice within(Collection<FaultKind> impossible) {
         List<Request> left = new ArrayList<>();

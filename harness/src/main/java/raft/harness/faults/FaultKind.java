@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Every kind of fault. A kind is a pure function that turns the members, the leader, the committed
- * voters and a number into a {@link FaultAction}.
+ * voters and the value of its {@link Parameter} into a {@link FaultAction}.
  *
  * <p>The members come in a random order that is stored in the plan, so "a random minority" means
  * the same nodes whenever the plan is replayed. Kinds that target the leader wait until a leader is
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * the order. Minorities and majorities are counted among the committed voters if these are known.
  * In a partition, members that do not vote stay with the voters that were not selected.
  */
-// The annotation is needed because a functional interface cannot say that its functions are pure.
+// Error Prone wants immutable fields in an enum, and cannot see that the functions here are pure.
 @SuppressWarnings("ImmutableEnumChecker")
 public enum FaultKind {
     // ---- Partitions. Sides are cut from each other both ways unless the kind says otherwise. ----
@@ -38,7 +38,7 @@ public enum FaultKind {
     PARTITION_MAJORITY(Family.PARTITION, Target.ANY, Among::majorityEachAlone),
     /** Two sides of equal size, or as equal as possible. */
     PARTITION_HALVES(Family.PARTITION, Target.ANY, among -> among.split(among.voterCount() / 2)),
-    /** The largest group below a third of the voters (at least one node) against the others. */
+    /** Cuts off just under a third of the voters, but at least one. */
     PARTITION_MINORITY_THIRD(
             Family.PARTITION,
             Target.ANY,
@@ -111,7 +111,9 @@ public enum FaultKind {
             Among.JUMP,
             (among, number) -> new FaultAction.ClockJump(among.first(), number)),
     CLOCK_STROBE(Family.CLOCK, Target.LEADER, Among.STROBE, Among::strobe),
-    /** The rate can change only when the node starts, so injecting and healing both restart it. */
+    /**
+     * Changes a clock's speed. In Docker, injecting and healing this fault both restart the node.
+     */
     CLOCK_DRIFT(
             Family.CLOCK,
             Target.LEADER,
@@ -353,7 +355,7 @@ public enum FaultKind {
                 || this == RESTART_ROLLING;
     }
 
-    /** Returns the action for the kind's own target. */
+    /** Returns the action for this kind's default {@link #target()}. */
     public FaultAction resolve(List<String> order, View view, Map<String, Long> parameters) {
         return resolve(target, order, view, parameters);
     }

@@ -12,13 +12,13 @@ public record FaultOutcome(Status status, List<String> evidence) {
         evidence = List.copyOf(evidence);
     }
 
-    /** Only INSTALLED counts for the run's evidence. */
+    /** Only a fault with the status INSTALLED counts as proven. */
     public enum Status {
         /** Proven: the fault is active after it was injected, or gone after it was healed. */
         INSTALLED,
-        /** Not possible here; the evidence says why. */
+        /** The fault could not be injected, or there was nothing to heal. The evidence says why. */
         SKIPPED,
-        /** The cluster tried, but the observations do not prove it. */
+        /** The lab tried to inject or heal the fault, but could not prove that it worked. */
         INDETERMINATE
     }
 }

@@ -19,12 +19,15 @@ import java.util.stream.Collectors;
  * The faults that a run injects, and when. The plan is created from the seed before the run and
  * saved with it. It can be replayed or edited.
  *
- * <p>A generated plan divides the run into slots. Every {@link Request} of the user gets at least
- * one slot, even in a short run; the other slots are distributed by weight. A slot has either a
- * {@link Recipe} or a single fault, which a fault of another request may overlap. The last part of
- * each slot has no faults. A family's first slot has a single fault. If the family has recipes,
- * most of its further slots get one. Kinds that prefer the leader are chosen most often, because
- * isolated and paused leaders found the most real bugs.
+ * <p>A generated plan divides the run into time slots. Each {@link Request} (one item of {@code
+ * --faults}) gets at least one slot, even in a short run. The other slots go to random requests, in
+ * proportion to their weights. No fault is planned for the last part of a slot.
+ *
+ * <p>A slot holds either a {@link Recipe} (a predefined sequence of faults) or one fault. That
+ * fault sometimes overlaps with a fault of another request. If a request has both single faults and
+ * recipes, its first slot gets a single fault, and most of its later slots get a recipe. Faults
+ * that target the leader are chosen most often, because isolated and paused leaders found the most
+ * real bugs.
  */
 public record FaultPlan(List<PlannedFault> faults) {
     public static final FaultPlan NONE = new FaultPlan(List.of());
@@ -112,7 +115,10 @@ public record FaultPlan(List<PlannedFault> faults) {
                                         || fault.order().contains(spare));
     }
 
-    /** Returns this plan with {@code node} removed from the order of each fault. */
+    /**
+     * Returns this plan with {@code node} removed from each fault's list of nodes ({@link
+     * PlannedFault#order}).
+     */
     public FaultPlan without(String node) {
         return new FaultPlan(
                 faults.stream()
@@ -206,7 +212,7 @@ public record FaultPlan(List<PlannedFault> faults) {
         return first.kind().defeats(second.kind()) ? List.of(first) : List.of(first, second);
     }
 
-    /** Returns each request once and fills the rest by weight, in random order. */
+    /** Returns one request per slot, in random order. Each request occurs at least once. */
     private static List<Request> turns(Random random, List<Request> requests, int count) {
         List<Request> turns = new ArrayList<>(requests);
         while (turns.size() < count) {

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes a fault and its evidence readable. Lists of links become sides ("n3 <-> n1,n2"), and lines
- * that differ only in names and numbers are merged.
+ * Makes a fault and its evidence readable. Lists of links are shortened to groups of nodes ("n3 <->
+ * n1,n2"). Lines that differ only in names and numbers are merged.
  */
 public final class FaultWords {
     private static final Pattern LINKS = Pattern.compile("\\[?\\w+->\\w+(?:, \\w+->\\w+)+\\]?");
@@ -66,7 +66,10 @@ public final class FaultWords {
         return String.join("; ", parts);
     }
 
-    /** Replaces each list of links by its sides: "n3 <-> n1,n2" or "n1 -> n2,n4". */
+    /**
+     * Shortens each list of links to the groups of nodes at their two ends: "n3 <-> n1,n2" or "n1
+     * -> n2,n4".
+     */
     public static String links(String text) {
         return LINKS.matcher(text)
                 .replaceAll(found -> Matcher.quoteReplacement(sides(found.group())));

@@ -27,9 +27,9 @@ public final class Findings {
     }
 
     /**
-     * Combines the outcomes of a fault that an idle node does not notice. For example, a follower
-     * without a leader may write nothing to its faulty disk. The fault counts as proven if it is
-     * proven on at least one node and was skipped on none.
+     * Combines the outcomes of a fault that can be proven only on active nodes. For example, a
+     * follower without a leader may write nothing to its faulty disk. The fault counts as proven if
+     * it is proven on at least one node and was skipped on none.
      */
     public static FaultOutcome onSome(List<FaultOutcome> parts) {
         return provenBeside(Status.INDETERMINATE, parts);
@@ -44,7 +44,7 @@ public final class Findings {
     }
 
     /**
-     * Counts the result as proven if some nodes are proven and all others have status {@code
+     * Counts the result as proven if some parts are proven and all others have status {@code
      * other}.
      */
     private static FaultOutcome provenBeside(Status other, List<FaultOutcome> parts) {

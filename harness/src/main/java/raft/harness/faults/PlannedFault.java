@@ -19,8 +19,8 @@ import java.util.TreeMap;
  * @param until the event that ends it
  * @param endMillis when it is healed, greater than startMillis; with {@code until}, the earliest
  *     end. If a trigger delays the start, the end is delayed by the same time
- * @param order all members, and the spare node if there is one, in random order; see {@link
- *     FaultKind}
+ * @param order the members in random order (see {@link FaultKind}); may also include the spare node
+ *     ({@link FaultPlan#spareBeside})
  * @param parameters every parameter of the kind, by name
  */
 public record PlannedFault(
@@ -128,7 +128,7 @@ public record PlannedFault(
     }
 
     /**
-     * A fault as it is written in a file. Missing fields have their default values.
+     * A fault as it is written in a file. The nullable fields are optional.
      *
      * @param target see {@link Target}; the kind's default target if null
      * @param trigger see {@link Trigger#parse}; "time" if null

@@ -43,8 +43,8 @@ public enum Recipe {
 
     /**
      * The leader is cut off and collects entries that it cannot commit. As soon as its successor
-     * has committed a write, the two change places. So the longest log in the next election is an
-     * outdated one. This happens three times.
+     * has committed a write, the successor is cut off and the old leader is reconnected. In the
+     * next election, the old leader has the longest log, but must lose. This happens three times.
      */
     PARTITION_LEADER_CHASE(Family.PARTITION, chase()),
 
@@ -57,8 +57,9 @@ public enum Recipe {
     /**
      * One fault of a recipe. Start and end are percentages of the time that the recipe gets.
      *
-     * @param trigger may refer to other steps by their number, from 1
-     * @param until same format as {@code trigger}
+     * @param trigger the event that starts the fault; it may refer to another step by number,
+     *     counting from 1
+     * @param until the event that ends the fault, in the same format
      */
     private record Step(
             FaultKind kind,
@@ -102,10 +103,8 @@ public enum Recipe {
      * leader leaves, and the first follower returns. The next leader is the second follower, or a
      * node that was never away.
      *
-     * <p>With three nodes, the second follower must win, because the first one lacks entries. The
-     * old leader is alone while both followers are away. It still appends the writes that it
-     * receives, so its log is the longest. It is therefore usually elected again when the second
-     * follower returns.
+     * <p>With three nodes, the second follower must win that election, because the first one lacks
+     * entries.
      */
     private static Step[] staleLeader(FaultKind one, FaultKind leader) {
         return new Step[] {
@@ -133,8 +132,8 @@ public enum Recipe {
     }
 
     /**
-     * Returns whether this recipe aims at the mistakes of a first Raft. Its family includes it only
-     * in tests of programs, see {@link FaultChoice#forPrograms}.
+     * Returns whether this recipe looks for beginners' mistakes. Choosing its family includes such
+     * a recipe only in runs with {@code --bin}, see {@link FaultChoice#forPrograms}.
      */
     public boolean isForPrograms() {
         return this == PARTITION_LEADER_CHASE || this == PACKETS_DUPLICATE_VOTES;
@@ -150,7 +149,7 @@ public enum Recipe {
         return steps.stream().map(Step::kind).collect(Collectors.toSet());
     }
 
-    /** Whether this fault is the last one of the recipe, so that the sequence is complete. */
+    /** Returns whether this fault has the kind and target of the recipe's last step. */
     boolean isCompletedBy(PlannedFault fault) {
         Step last = steps.getLast();
         return fault.kind() == last.kind && fault.target() == last.target;

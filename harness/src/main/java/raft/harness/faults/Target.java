@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 
 /**
  * The node that a fault prefers when it picks the nodes to affect. All targets except {@link #ANY}
- * and {@link #LEADER} avoid nodes that are away, if possible. A node is away while a fault keeps it
- * from working with a majority.
+ * and {@link #LEADER} avoid nodes that are away, if possible. A node is away while a fault has
+ * stopped, paused or removed it, or cut it off from the majority.
  */
 public enum Target {
     /** The first node in the plan's random order. */
@@ -18,8 +18,8 @@ public enum Target {
     /** The node that most recently returned after a fault had kept it away. */
     REJOINED_LAST,
     /**
-     * The node with the lowest commit index. If nodes do not report one, it is the node that was
-     * kept away first and has not caught up.
+     * The node with the lowest commit index. If nodes report no commit index, the target is the
+     * node that went away first, among those that have not caught up.
      */
     FURTHEST_BEHIND;
 

@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * An event that starts or ends a planned fault. The plan also has a start time and an end time. The
- * fault waits for the time and for the event, so an event can only delay it.
+ * An event that starts or ends a planned fault. The fault also has a planned start time and end
+ * time. It waits for both the time and the event, so a trigger can only delay the start or the end.
  */
 public sealed interface Trigger {
     Trigger TIME = new Time();
@@ -54,7 +54,7 @@ public sealed interface Trigger {
     }
 
     /**
-     * A node writes a line to its log that contains this text.
+     * A node prints a log message that contains this text.
      *
      * @param text not empty
      */
@@ -90,7 +90,10 @@ public sealed interface Trigger {
         STARTED,
         /** The fault is healed. */
         ENDED,
-        /** The fault is healed, and the nodes that it kept away have caught up with the leader. */
+        /**
+         * The fault is healed, and the nodes that it stopped, paused, removed or cut off have
+         * caught up with the leader.
+         */
         CAUGHT_UP;
 
         String label() {
@@ -108,7 +111,7 @@ public sealed interface Trigger {
     /**
      * Reads the output of {@code toString}.
      *
-     * @throws IllegalArgumentException if the text has another form; the message lists all forms
+     * @throws IllegalArgumentException if the text is not a valid trigger
      */
     static Trigger parse(String text) {
         String[] words = text.strip().split("\\s+", 3);

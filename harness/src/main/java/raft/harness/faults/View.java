@@ -9,8 +9,9 @@ import java.util.Set;
  * What is known about the cluster when a fault starts.
  *
  * @param leader the current leader, or null if none is known
- * @param voters voters of the committed configuration; if it is empty, all members count as voters
- * @param away nodes that an active fault keeps from working with a majority
+ * @param voters voters of the committed configuration; if the list is empty, all members count as
+ *     voters
+ * @param away nodes that are down, frozen, removed or cut off because of an active fault
  * @param rejoined nodes that were away and returned, most recent first
  * @param behind all members, sorted so that the one furthest behind comes first; may be empty
  */

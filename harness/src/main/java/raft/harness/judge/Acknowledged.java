@@ -65,7 +65,8 @@ public final class Acknowledged {
                                                 + " cannot come before "
                                                 + words(after)
                                                 + " at index "
-                                                + after.logIndex())
+                                                + after.logIndex()
+                                                + ", because terms in a log never decrease")
                                 .at(millis));
             }
         }

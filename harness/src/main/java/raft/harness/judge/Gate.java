@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * A condition that a run must meet to count as evidence. A run in which nothing went wrong because
  * nothing was tested must not pass.
  *
- * @param name short name, for programs
+ * @param name short, machine-readable name
  * @param passed whether the condition is met
  * @param words what was required and what was seen
  */
@@ -28,9 +28,9 @@ public record Gate(String name, boolean passed, String words) {
      * Minimum share of operations that the system must have decided: they succeeded, or their
      * comparison failed. Below this share, the run hardly shows how the system behaves.
      *
-     * <p>Generated plans leave some time without faults, and no run of a correct system fell below
-     * 40 %. A plan that prevents a majority nearly all the time also fails the gate, because it
-     * shows too little.
+     * <p>Generated fault plans leave some time without faults. With them, correct systems have
+     * always reached at least 40 %. If a plan prevents a majority nearly all the time, even a
+     * correct system fails this gate.
      */
     private static final double DECIDED_SHARE_MIN = 0.1;
 
@@ -50,13 +50,13 @@ public record Gate(String name, boolean passed, String words) {
     /**
      * Judges a finished run.
      *
-     * @param functions kinds of operations. Each must have succeeded at least once, and the system
-     *     must have decided a minimum share of each.
-     * @param planGiven whether the user chose the plan, so that each of its faults must have
-     *     started
-     * @param choice the requested faults. Each request must have been proven at least once, unless
-     *     it was skipped and the user did not name it. Every fault that may have been active must
-     *     be proven gone.
+     * @param functions kinds of operations. Each must have succeeded at least once, and a minimum
+     *     share of each must have received a definite answer.
+     * @param planGiven whether the user chose the fault plan. If so, each of its faults must have
+     *     started.
+     * @param choice the requested kinds of faults. For each, the lab must have seen at least one
+     *     fault take effect, unless the cluster skipped that kind and the user did not name it. The
+     *     lab must also have seen every fault end.
      * @param ratePerSecond the requested rate, or 0 to skip the gates for rate and overlap
      * @param concurrency number of client processes; a single one cannot overlap with another
      * @param nodeCount number of nodes; with a single one the leader cannot change
@@ -147,8 +147,9 @@ public record Gate(String name, boolean passed, String words) {
                         ? words
                         : words
                                 + String.format(
-                                        "; only %d of the %d before the final phase got a definite"
-                                                + " answer, but %.0f %% are required",
+                                        "; only %d of the %d operations before the final phase"
+                                                + " got a definite answer, but %.0f %% are"
+                                                + " required",
                                         decided, asked, DECIDED_SHARE_MIN * 100));
     }
 

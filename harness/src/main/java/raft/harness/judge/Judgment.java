@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * What one judge says about a run. The checker is a judge, and so are the rules of Raft, the
- * comparison of final states, the gates and the harness itself.
+ * comparison of final states, the checks for enough evidence ({@link Gate}) and the harness itself.
  *
  * @param rule name of the rule that was broken or could not be judged, for example "terms (§5.1)".
  *     Two runs fail in the same way if they break the same rule
@@ -19,13 +19,16 @@ public record Judgment(Outcome outcome, String rule, String words, long millis) 
     /** The rule that the checker judges. */
     public static final String LINEARIZABILITY = "linearizability";
 
-    /** A node crashed, or stopped because it found a bug in itself. */
+    /** The rule that no node may crash, or stop because it found a bug in itself. */
     public static final String CRASH = "crash";
 
-    /** A node logged a line that the user counts as a failure. */
+    /** The rule that no node may log a line that the user counts as a failure. */
     public static final String LOG_LINE = "log line";
 
-    /** The cluster must make progress. Names of other rules about progress begin with this word. */
+    /**
+     * The rule that the cluster must make progress. Names of other rules about progress begin with
+     * this word.
+     */
     public static final String LIVENESS = "liveness";
 
     public static final Judgment VALID = new Judgment(Outcome.VALID, "", "");
@@ -38,7 +41,7 @@ public record Judgment(Outcome outcome, String rule, String words, long millis) 
         return new Judgment(Outcome.VIOLATION, rule, words);
     }
 
-    /** Returns the same judgment with the time at which it happened. */
+    /** Returns a copy of this judgment with {@link #millis} set. */
     public Judgment at(long newMillis) {
         return new Judgment(outcome, rule, words, newMillis);
     }

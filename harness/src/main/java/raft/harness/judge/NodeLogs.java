@@ -10,12 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Searches the nodes' logs for crashes and for broken rules. */
+/** Searches the nodes' logs for crashes and for lines that match given patterns. */
 public final class NodeLogs {
     /**
-     * Matches the first line of a crash report: our node's message about a bug, then those of Java,
-     * Go, Rust, Python and C. Our node logs something else when its disk fails or its memory runs
-     * out, because that is not a bug.
+     * Matches the first line of a crash report from our node or from a program in Java, Go, Rust,
+     * Python or C. Our node logs something else when its disk fails or its memory runs out, because
+     * that is not a bug.
      */
     private static final Pattern LAST_WORDS =
             Pattern.compile(
@@ -34,8 +34,8 @@ public final class NodeLogs {
 
     /**
      * Returns the lines in which nodes report a crash, then the lines that match {@code failures},
-     * at most {@value #LINES_MAX} of each. The line after a crash report is added, because it often
-     * names the cause.
+     * at most {@value #LINES_MAX} of each. For a crash of a program other than our node, the next
+     * line is appended, because it often names the cause.
      *
      * @param runFolder folder with nodes/ID/node.log
      * @param failures regular expressions for further lines that count as violations
@@ -81,8 +81,8 @@ public final class NodeLogs {
                         Matcher words = LAST_WORDS.matcher(line);
                         if (words.find()) {
                             crashes.add(node + " " + cut(words.group()));
-                            // Our node names the broken rule in the same line. Other programs name
-                            // the cause in the next line.
+                            // Our node names the broken rule in the same line. Other programs often
+                            // name the cause in the next line.
                             causeFollows[0] = !words.group().startsWith("stopped by a bug");
                         } else if (causeFollows[0]) {
                             crashes.set(crashes.size() - 1, crashes.getLast() + " | " + cut(line));

@@ -18,7 +18,7 @@ import java.util.function.BiFunction;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Checks the nodes' own reports against Raft's rules, and collects all broken rules of a run. This
+ * Checks the nodes' own reports against Raft's rules, and collects the broken rules of a run. This
  * works for every Raft implementation. A missing report never counts as a broken rule.
  */
 public final class RaftRules {
@@ -31,7 +31,7 @@ public final class RaftRules {
     /** The term of each entry that some node has committed, by index. */
     private final TreeMap<Long, Committed> committed = new TreeMap<>();
 
-    /** All entries that any log ever had, by index. */
+    /** All log entries that were reported so far, by index. */
     private final Map<Long, Held> entries = new HashMap<>();
 
     /** Nodes that may have lost data which was on their disk. */
@@ -306,7 +306,7 @@ public final class RaftRules {
                             + index
                             + ", but "
                             + first.node
-                            + " one of term "
+                            + " committed one of term "
                             + first.term);
         }
     }

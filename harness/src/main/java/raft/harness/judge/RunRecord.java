@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 /**
  * What the interpreter saw during a run. The verdict is based on this evidence.
  *
- * <p>It belongs to the interpreter's thread. Its size does not depend on the number of operations;
- * only faults and changes of leader add records.
+ * <p>This object belongs to the interpreter's thread. Its size does not depend on the number of
+ * operations; only faults and changes of leader add records.
  */
 public final class RunRecord {
     /**
@@ -81,7 +81,7 @@ public final class RunRecord {
             return injected != null && injected.status() == FaultOutcome.Status.INSTALLED;
         }
 
-        /** Returns whether this cluster cannot inject the fault. */
+        /** Returns whether the cluster skipped the fault because it could not be injected. */
         public boolean wasSkipped() {
             return injected != null && injected.status() == FaultOutcome.Status.SKIPPED;
         }
@@ -125,7 +125,10 @@ public final class RunRecord {
 
     private final Map<String, EnumMap<Type, Long>> counts = new TreeMap<>();
 
-    /** For each kind of operation, how many of the workload's operations the system decided. */
+    /**
+     * For each kind of operation, how many of the workload's operations were {@linkplain #isDecided
+     * decided}.
+     */
     private final Map<String, Long> decidedCounts = new TreeMap<>();
 
     private final Map<String, Long> workloadCounts = new TreeMap<>();
@@ -252,7 +255,7 @@ public final class RunRecord {
         firstWriteNanos = Math.min(firstWriteNanos, nanos);
     }
 
-    /** Returns whether any write had succeeded at this time. */
+    /** Returns whether any write had succeeded by the given time. */
     public boolean hadDataAt(long nanos) {
         return firstWriteNanos <= nanos;
     }
@@ -387,7 +390,7 @@ public final class RunRecord {
         return workloadInvokedCount == 0 ? 0 : (double) overlappedCount / workloadInvokedCount;
     }
 
-    /** Returns the longest time between two successes. */
+    /** Returns the longest time without a success. */
     public long longestUnavailableNanos() {
         return longestUnavailableNanos;
     }

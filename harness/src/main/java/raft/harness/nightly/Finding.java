@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One kind of failure in one combination of the matrix.
+ * One kind of failure in one {@link Cell} of the nightly test matrix.
  *
- * <p>A failure is known if an earlier night has the same one, and new otherwise. An earlier night
- * counts as long as its folder exists. Tests that could not decide are not failures.
+ * <p>A failure is known if an earlier night has the same one, and new otherwise. Only nights whose
+ * folders still exist are compared. An inconclusive test is not a failure.
  *
  * @param combination {@link Cell#id}
  * @param finding what is wrong, in a few words
@@ -54,7 +54,7 @@ record Finding(String combination, String finding) {
         return found;
     }
 
-    /** Returns the failures of a night with the tests that found them, new failures first. */
+    /** Groups the tests that failed by their failure. New failures come first. */
     static Map<Finding, List<NightRun>> byFailure(List<NightRun> runs) {
         Map<Finding, List<NightRun>> found = new LinkedHashMap<>();
         for (boolean known : new boolean[] {false, true}) {

@@ -12,7 +12,7 @@ import java.util.Map;
 /**
  * Reports a night to GitHub Actions: an annotation for each failure, and a job summary.
  *
- * <p>GitHub shows only the first ten annotations of a step. So new failures come first.
+ * <p>GitHub shows only the first ten annotations of a step. So new failures come before known ones.
  */
 public final class GitHubActions {
     private GitHubActions() {}

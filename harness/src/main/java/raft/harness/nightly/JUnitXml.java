@@ -10,10 +10,11 @@ import java.util.stream.Stream;
 /**
  * Writes the results of a night as JUnit XML for CI.
  *
- * <p>Each combination is one test case with the same name every night, so that CI can show its
- * history. Its result is the worst one of the night. A violation becomes a JUnit failure, and a
- * harness error a JUnit error. A combination counts as skipped if it was not tested, its verdict is
- * unknown, or it has too little evidence.
+ * <p>Each combination of workload, faults and cluster ({@link Cell}) is one test case. It has the
+ * same name every night, so that CI can show its history. The test case reports the combination's
+ * worst result of the night. A violation becomes a JUnit failure, and a harness error a JUnit
+ * error. A combination counts as skipped if it was not tested, its verdict is unknown, or it has
+ * too little evidence.
  */
 final class JUnitXml {
     private JUnitXml() {}

@@ -19,10 +19,11 @@ import java.util.regex.Pattern;
 /**
  * Runs one night of tests.
  *
- * <p>The canaries (planted bugs that must be found) run first. Then the whole matrix runs again and
- * again, with new seeds in each round, until the budget is spent. A test that crashes, hangs or
- * cannot start counts as an error, and the night continues. Every result is saved immediately, so a
- * night that was killed can be resumed. Before each test, the night's page is updated.
+ * <p>The canaries (planted bugs that must be found) run first. Then the whole test matrix (all
+ * {@link Cell cells}) runs again and again, with new seeds in each round, until the budget is
+ * spent. A test that crashes, hangs or cannot start counts as an error, and the night continues.
+ * Every result is saved immediately, so a night that was killed can be resumed. Before each test,
+ * the HTML page with the night's results is updated.
  */
 public final class Night {
     /** Extra time for a test to start and stop the cluster, check the history and save the run. */
@@ -84,7 +85,7 @@ public final class Night {
         @Override
         public String toString() {
             return String.format(
-                    "%s left; running for about %s: %s",
+                    "%s left; running (takes about %s): %s",
                     NightSummary.duration(leftSeconds),
                     NightSummary.duration(expectedSeconds),
                     test);
@@ -118,7 +119,7 @@ public final class Night {
      *
      * @param root the folder of all runs
      * @param fresh always starts a new night, even if one with the same options was interrupted
-     * @return the summary; it is not finished if the observer stopped the night
+     * @return the summary; {@link NightSummary#finished} is false if the observer stopped the night
      * @throws IOException if the night's folder cannot be written
      */
     public static NightSummary run(

@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The folder of a night: {@code <root>/nightly/<UTC time>[-shard-i-of-n]/}.
+ * The folder of a night (one nightly series of tests): {@code <root>/nightly/<UTC
+ * time>[-shard-i-of-n]/}.
  *
  * <p>It contains night.json, runs/, logs/ and progress.jsonl, which has one line for each finished
  * test. summary.json, junit.xml and index.html have the results so far, and are replaced before
@@ -173,7 +174,8 @@ public final class NightFolder {
     }
 
     /**
-     * Returns the finished tests. A line that a kill cut short is ignored, so that test runs again.
+     * Returns the finished tests. If a kill truncated the line of a test, the line is ignored and
+     * the test runs again.
      */
     List<NightRun> done() throws IOException {
         Path file = path.resolve("progress.jsonl");

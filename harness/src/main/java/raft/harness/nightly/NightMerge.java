@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Combines the results of all shards into one night, as if one machine had run everything.
+ * Combines the results of all shards into one nightly run (a night), as if one machine had run
+ * everything.
  *
  * <p>A shard may appear several times, for example because its first machine died. Each test then
  * counts once, with its worst result. So a repeated shard can never hide a failure.
@@ -76,7 +77,10 @@ public final class NightMerge {
         return results.save(true, null);
     }
 
-    /** A missed canary is worse than a found one: the harness may miss bugs on that machine. */
+    /**
+     * A test that did not pass is worse than one that passed. This includes a canary (a test with a
+     * planted bug) that missed its bug.
+     */
     private static boolean isWorse(NightRun run, NightRun other) {
         return run.passed() != other.passed()
                 ? other.passed()

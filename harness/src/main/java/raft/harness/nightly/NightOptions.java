@@ -5,17 +5,19 @@ import raft.harness.shards.Shard;
 import java.util.List;
 
 /**
- * The options of a night, saved in night.json. An unfinished night is resumed only if its options
- * are equal.
+ * The options of a night (one nightly run), saved in night.json. An unfinished night is resumed
+ * only if it is started again with the same options.
  *
- * @param matrix all combinations, including those of the other shards
+ * @param matrix all combinations of workload, faults, cluster and node count, including those of
+ *     the other shards
  * @param budgetMillis no test starts after the tests have taken this long in total
  * @param timeMillis how long clients send requests in each test
  * @param rate operations started per second
  * @param seed seed of the night; 0 derives one from the start time
- * @param roundsMax how often each cell runs at most
+ * @param roundsMax maximum number of tests of each combination
  * @param canaries planted bugs that must be found, at most one for each kind of cluster
- * @param scoreMillis time for the detection score in the simulation, 0 to skip it
+ * @param scoreMillis time for measuring how many planted bugs the simulation finds; 0 to skip this
+ *     step
  * @param shard the part of the matrix that this machine tests
  * @param source what is tested, for example "commit 1a2b3c4", or "" if unknown
  */

@@ -22,7 +22,7 @@ import java.util.Set;
 
 /**
  * The HTML page of a night. The most important parts come first: the result in one line, the
- * failures, and the matrix.
+ * failures, and a matrix with the result of each combination of workload, faults and cluster.
  */
 public final class NightPage {
     private static final int NIGHTS_COMPARED = 60;
@@ -82,8 +82,8 @@ public final class NightPage {
         if (now != null) {
             notice(
                     String.format(
-                            "%s (since %s UTC). Reload this page to see more. If that time"
-                                    + " is long past, the night was interrupted.",
+                            "%s (started at %s UTC). Reload this page to see more. If that"
+                                    + " start was long ago, the night was interrupted.",
                             now, now.since().toString().substring(11, 16)));
         }
         summary.problems().forEach(this::notice);
@@ -203,7 +203,10 @@ public final class NightPage {
         body.append("\">Copy</button></div>");
     }
 
-    /** Adds one small table for each kind and size of cluster: workloads by faults. */
+    /**
+     * Adds one small table for each kind and size of cluster. The rows are workloads, and the
+     * columns are faults.
+     */
     private void matrix(List<Cell> cells) {
         Map<String, List<Cell>> tables = new LinkedHashMap<>();
         Set<String> workloads = new LinkedHashSet<>();
@@ -376,7 +379,7 @@ public final class NightPage {
         }
         return List.of(
                 new Page.Chart("Successes per second, median", times, throughput),
-                new Page.Chart("Longest time without a success, s, median", times, unavailable),
-                new Page.Chart("Planted bugs caught, and flaky tests, %", times, detection));
+                new Page.Chart("Longest time without a success (median, in s)", times, unavailable),
+                new Page.Chart("Planted bugs caught (%) and flaky tests (%)", times, detection));
     }
 }

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The results of a night so far, and the files that show them. */
+/** The results of a night (one nightly run) so far, and the files that show them. */
 final class NightResults {
     /**
-     * A planted bug may stay hidden for one or two seeds. After three misses, the night's valid
-     * results cannot be trusted.
+     * A canary is a planted bug that the night must find. One or two seeds may miss it. After three
+     * misses, the verdict "valid" of the other tests cannot be trusted.
      */
     static final int CANARY_TRIES = 3;
 
@@ -22,7 +22,7 @@ final class NightResults {
     private final NightFolder folder;
     private final List<NightRun> runs;
 
-    /** Problems of the night itself. */
+    /** Problems that belong to no single test, for example a missing detection score. */
     final List<String> problems = new ArrayList<>();
 
     /** Shards of a merged night whose results are missing or incomplete. */
@@ -52,7 +52,7 @@ final class NightResults {
     }
 
     /**
-     * @param name the name of the cell or canary
+     * @param name the {@link Cell#id} of a test, or the name of a canary
      */
     boolean has(String name, int round) {
         return runs.stream().anyMatch(run -> run.cell().equals(name) && run.round() == round);
@@ -113,7 +113,7 @@ final class NightResults {
     private NightSummary summary(boolean finished) {
         List<String> all = new ArrayList<>(problems);
         if (finished && missing.isEmpty() && runs.stream().allMatch(NightRun::isCanary)) {
-            all.add("The budget was too small for a single test.");
+            all.add("The time budget was too small for even one test.");
         }
         for (NightOptions.Canary canary : missed()) {
             NightRun last =

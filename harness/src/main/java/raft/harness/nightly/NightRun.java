@@ -13,14 +13,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One test of a night, as printed and as saved in progress.jsonl.
+ * One test of a night (a nightly run), as printed and as saved in progress.jsonl.
  *
  * @param verdict {@link Outcome#label}
  * @param operations number of operations that clients started
- * @param seconds duration of the run, without starting the cluster and checking
+ * @param seconds duration of the run, not counting the cluster's start and the check of the history
  * @param run the run's folder, or "" if there is none
- * @param cell id of the cell in the matrix, or for example "canary, docker" for a canary
- * @param plantedBug the bug of a canary; null for a test of the system
+ * @param cell the {@link Cell#id}; for a canary, a name such as "canary, docker"
+ * @param plantedBug the bug that this test must find, which makes the test a canary; null for a
+ *     normal test
  * @param wallSeconds duration of the whole test
  * @param throughput successes per second
  * @param longestUnavailableMillis longest time between two successes, -1 if unknown
@@ -92,7 +93,7 @@ public record NightRun(
                 : "./raft why " + ShortPath.argument(Path.of(run));
     }
 
-    /** Returns a copy of this test for a folder that was moved. */
+    /** Returns a copy of this record that points to the run's new folder. */
     NightRun movedTo(String folder, String newExplain, boolean isKnown) {
         return new NightRun(
                 verdict,

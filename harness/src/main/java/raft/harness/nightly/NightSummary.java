@@ -17,27 +17,32 @@ import java.util.stream.Stream;
 /**
  * The results of a night, saved in summary.json and compared with later nights.
  *
- * @param verdict the worst {@link Outcome} of the tests. A problem of the night counts as an error,
- *     and an incomplete night as too little evidence
+ * <p>A night tests a matrix: all combinations of workload, faults and cluster ({@link Cell}). It
+ * also runs canaries, which are tests that must find a planted bug.
+ *
+ * @param verdict the worst {@link Outcome} of the tests. An entry in {@code problems} counts as an
+ *     error, and an incomplete night as too little evidence
  * @param night the name of the night's folder
  * @param source what was tested, for example "commit 1a2b3c4", or "" if unknown
  * @param finished false if the night still runs or was interrupted
- * @param combinations size of the matrix
+ * @param combinations number of combinations in the matrix
  * @param tested number of combinations that were tested at least once
  * @param secondsForAll estimated time to test each combination once
  * @param newFailures number of failures that no earlier night had; see {@link Finding}
  * @param knownFailures number of failures that an earlier night had too
  * @param runs number of tests; this and all further numbers leave out the canaries
  * @param counts number of tests with each verdict
- * @param flakeRate share of tests whose verdict differs from the most frequent one of their cell
+ * @param flakeRate share of tests whose verdict differs from the most frequent verdict of their
+ *     combination
  * @param canary "found" if all canaries were found, "missed" if one was missed in all of its tries,
  *     "pending" if one still has tries left, "none" if there were none
  * @param score number of planted bugs caught in the simulation, out of {@code scoreOf}; both are 0
  *     if this was skipped
- * @param throughput median of successes per second, by cluster
- * @param unavailableMillis median of the longest time without a success, by cluster
- * @param missing shards of a merged night whose results are missing or incomplete
- * @param problems problems of the night itself
+ * @param throughput median of successes per second, for each kind of cluster
+ * @param unavailableMillis median of the longest time without a success, for each kind of cluster
+ * @param missing if the night was split into shards, the shards whose results are missing or
+ *     incomplete
+ * @param problems what went wrong with the testing itself, for example a missed canary
  */
 public record NightSummary(
         String verdict,

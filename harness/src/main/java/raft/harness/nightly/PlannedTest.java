@@ -13,10 +13,11 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A test that is about to run. It turns the outcome into a {@link NightRun}.
+ * A nightly test that is about to run. This record builds the test's command line, and turns the
+ * test's outcome into a {@link NightRun}.
  *
- * @param name the cell's id, or the canary's name
- * @param plantedBug the canary's bug, or null in a test of the system
+ * @param name {@link Cell#id}, or the name of a canary: a test that must find a planted bug
+ * @param plantedBug the canary's bug, or null if the test is not a canary
  * @param timeMillis how long clients send requests
  * @param earlier the failures of earlier nights
  */
@@ -81,7 +82,7 @@ record PlannedTest(
      * Returns the result of a test that printed results.
      *
      * @param log the test's standard error
-     * @param repeat the command to use if the results do not contain one
+     * @param repeat the command that repeats the test; used only if the results contain none
      */
     NightRun judged(JsonNode results, Path log, double wallSeconds, String repeat) {
         long succeeded = 0;

@@ -11,9 +11,12 @@ import java.util.List;
 /**
  * Deletes data of nightly tests that is no longer needed.
  *
- * <p>Canaries and tests that were not valid are always kept completely. The first valid test of
- * each cell also stays complete; the other valid tests lose their history, node logs and report. In
- * old nights, the runs of all valid tests except canaries are deleted.
+ * <p>A canary is a test with a planted bug, which the lab must find. A cell is one combination of
+ * workload, faults and cluster.
+ *
+ * <p>All canaries, and all tests that were not valid, are always kept completely. The first valid
+ * test of each cell also stays complete; the other valid tests lose their history, node logs and
+ * report. In old nights, the runs of all valid tests except canaries are deleted.
  */
 public final class Retention {
     private static final List<String> THIN =
@@ -42,7 +45,7 @@ public final class Retention {
         }
     }
 
-    /** A valid canary has missed its planted bug, and only its history can show why. */
+    /** If a canary is valid, the lab missed the planted bug. Only the history can show why. */
     private static boolean isExpendable(NightRun run) {
         return run.isValid() && !run.isCanary();
     }
@@ -71,8 +74,8 @@ public final class Retention {
         for (Path night : nights.subList(0, Math.max(0, nights.size() - nightsKept))) {
             for (NightRun run : NightFolder.at(night).done()) {
                 Path folder = run.run().isEmpty() ? null : Path.of(run.run());
-                // Delete only runs inside this night's folder, whatever path its progress file
-                // contains.
+                // Never delete anything outside this night's folder, even if a run's recorded path
+                // points there.
                 if (isExpendable(run)
                         && folder != null
                         && folder.toAbsolutePath()

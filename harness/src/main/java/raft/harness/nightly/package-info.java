@@ -1,8 +1,8 @@
 /**
  * Nightly runs: a matrix of tests within a time budget.
  *
- * <p>Each test runs in a separate process, so that a crash cannot end the night. This package only
- * starts those processes and never uses a cluster itself. Start reading at {@link
+ * <p>Each test runs in a separate process, so that a crash in one test does not stop the others.
+ * This package only starts those processes and never uses a cluster itself. Start reading at {@link
  * raft.harness.nightly.Night}.
  */
 @NullMarked

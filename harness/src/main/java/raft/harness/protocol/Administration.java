@@ -32,9 +32,9 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Sends administrative requests to the system under test: change the voters, transfer leadership,
- * take a snapshot, start an election. It uses the client protocol. If a server refuses a request as
- * unsupported, the fault is skipped and the server's message is the reason. Not thread-safe: the
- * injector calls it from one thread.
+ * take a snapshot, start an election. The lab injects these requests as faults, through the client
+ * protocol. If a server refuses a request as unsupported, the fault is skipped, with the server's
+ * message as the reason. Not thread-safe.
  */
 public final class Administration {
     private static final long CALL_MILLIS = 5_000;
@@ -47,7 +47,7 @@ public final class Administration {
     private final List<String> members;
     private final StatusProbe statuses;
 
-    /** Fault ID to the voter that this fault removed. */
+    /** Maps the ID of a fault to the voter that the fault removed. */
     private final Map<Long, String> removed = new TreeMap<>();
 
     /** IDs of the faults that added a voter. */
@@ -155,7 +155,7 @@ public final class Administration {
                         + snapshotIndex(status(node))
                         + ", previously at "
                         + snapshotIndex(before)
-                        + "; it had applied "
+                        + "; before the request, the node had applied index "
                         + before.appliedIndex());
     }
 
@@ -222,14 +222,14 @@ public final class Administration {
     /**
      * Returns why a voter must not be removed, or null if it may be. A fault may also wipe the
      * removed node's disk, and the node then starts as an initial member again. If a majority of
-     * the initial members did that, they would form a second cluster.
+     * the initial members were removed and wiped, they would form a second cluster.
      *
      * @param first the cluster's initial members
      */
     public static @Nullable String whyItMustStay(
             String node, Collection<String> voters, Collection<String> first) {
         if (voters.size() < 3) {
-            return "none of " + voters + " can be removed without losing the quorum";
+            return "none of " + voters + " can be removed: at least two voters must stay";
         }
         long left = first.stream().filter(one -> !one.equals(node) && voters.contains(one)).count();
         return 2 * left < first.size() ? "at least half of " + first + " must stay voters" : null;
@@ -287,7 +287,10 @@ public final class Administration {
         return takeOut(node, before);
     }
 
-    /** Adds a removed voter again. May be repeated if the result was not proven. */
+    /**
+     * Adds a removed voter again. If the outcome is not {@code INSTALLED}, the caller may try
+     * again.
+     */
     public FaultOutcome restoreVoter(long fault, String node) {
         Electorate electorate = settled();
         if (!electorate.isKnown()) {
@@ -370,8 +373,8 @@ public final class Administration {
     }
 
     /**
-     * Returns {@link #electorate}, but waits until the voters are known: a new leader needs a
-     * moment.
+     * Returns {@link #electorate}, but retries for up to {@link #EFFECT_MILLIS} while the voters
+     * are unknown. A new leader needs a moment.
      */
     private Electorate settled() {
         Electorate[] seen = {electorate()};
@@ -423,10 +426,10 @@ public final class Administration {
     }
 
     /**
-     * Returns the voters according to the leader of the newest term, but only if a majority of
-     * these voters is in its term. A leader that was deposed behind a partition still names the old
-     * voters, and while its successor is down it is the only leader that answers. The result is
-     * empty while a membership change is in progress.
+     * Returns the voters that the leader of the newest term reports. Returns an empty list unless a
+     * majority of these voters has the leader's term. This check is needed because a leader that
+     * was cut off and replaced still reports the old voters. While its successor is down, no newer
+     * leader answers. The list is also empty while a membership change is in progress.
      */
     static List<String> committedVoters(List<NodeStatus> nodes) {
         NodeStatus leader = newestLeader(nodes);

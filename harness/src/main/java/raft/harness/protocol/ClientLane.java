@@ -315,9 +315,9 @@ final class ClientLane implements NodeLink.Owner {
 
     /**
      * Closes the connection that an operation waited for, because a late reply could be mistaken
-     * for the reply to the next request. A handshake in progress continues, so that the next
-     * operation can use the connection. On an overloaded machine, no client could connect if each
-     * timeout restarted the handshake.
+     * for the reply to the next request. A handshake in progress may continue for up to {@link
+     * #HANDSHAKE_NANOS_MAX}, so that the next operation can use the connection. Otherwise no client
+     * could ever connect on an overloaded machine.
      */
     private void stopWaiting(Pending op, long now) {
         NodeLink link = links.get(op.node);

@@ -1,9 +1,9 @@
 package raft.harness.protocol;
 
 /**
- * The session of one client process with the store. The process runs one operation at a time, so it
- * never waits for an earlier answer. A request's {@code lowestOpen} is therefore always its own
- * sequence number.
+ * The session of one client process with the store. The process runs one operation at a time. So in
+ * each request, {@code lowestOpen} (the lowest sequence number that the client still waits for)
+ * equals the request's own sequence number.
  */
 public final class ClientSession {
     private long id;

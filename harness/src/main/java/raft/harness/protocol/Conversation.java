@@ -13,9 +13,9 @@ import raft.harness.workload.Retry;
  * Runs one operation as a series of attempts. It decides which request to send next, and how the
  * operation ended. All kinds of clusters use it; it needs neither connections nor a clock.
  *
- * <p>If a write attempt ends without an answer, only an answer from the same session can tell
- * whether the write happened. If a later attempt is refused, that says nothing about the earlier
- * one.
+ * <p>If a write attempt ends without an answer, only the answer to a retry in the same session can
+ * tell whether the write happened. If a later attempt is refused, that says nothing about the
+ * earlier one.
  */
 public final class Conversation {
     /**
@@ -97,8 +97,8 @@ public final class Conversation {
     public Next refused(Refusal reason) {
         boolean registering = request() instanceof Request.Session.Register;
         return switch (reason) {
-            // In a session, this is also the result of any earlier attempt. Without one, an
-            // unanswered attempt may have succeeded.
+            // In a session, all attempts have the same result, so the write has failed. Without a
+            // session, an earlier unanswered attempt may have succeeded.
             case WRONG_TYPE ->
                     end(retry == Retry.BLINDLY && uncertain ? Ending.UNKNOWN : Ending.REFUSED);
             case SESSION_EXPIRED -> {

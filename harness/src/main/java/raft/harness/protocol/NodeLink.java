@@ -120,9 +120,10 @@ final class NodeLink {
     }
 
     /**
-     * Whether an idle link can carry another request. It reads from the socket itself, because the
-     * selector may not have reported yet that the node closed the connection. A request sent then
-     * would be lost, with an unknown outcome. Unexpected bytes make the link unusable too.
+     * Whether an idle link can carry another request. This method reads from the socket, because
+     * the selector may not have reported yet that the node closed the connection. A request on a
+     * closed connection would end with an unknown outcome. Unexpected bytes make the link unusable
+     * too.
      */
     boolean isUsable() {
         try {

@@ -28,14 +28,15 @@ import java.util.function.LongSupplier;
  * The clients of a run, which use the client protocol. Every client process has its own
  * connections. One thread serves all of them and never blocks.
  *
- * <p>There is one thread instead of one per process for two reasons. It notices at once when a
- * connection ends, even an idle one. So if a node is killed between two operations, the next
- * operation opens a new connection and does not end with an unknown outcome. It also needs only two
- * system calls per operation and no hand-over between threads.
+ * <p>A single thread has two advantages over one thread per process. First, the thread notices at
+ * once when a connection ends, even an idle one. So if a node is killed between two operations, the
+ * next operation opens a new connection and does not end with an unknown outcome. Second, the
+ * thread needs only two system calls per operation and no hand-over between threads.
  *
  * <p>Every invocation ends with exactly one {@link Completion.Operation}; {@link Outcomes} decides
- * its type. The clients' thread passes it to the sink; after {@link #close}, the caller's thread
- * does. The sink must neither block nor throw.
+ * its type. The completion goes to the {@code sink} given to the constructor. The sink runs in the
+ * clients' thread or, after {@link #close}, in the thread that calls {@link #invoke}. It must
+ * neither block nor throw.
  */
 public final class ProtocolClients implements SystemClients {
     private static final long NANOS_PER_MILLI = 1_000_000;

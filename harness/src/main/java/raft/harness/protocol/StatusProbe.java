@@ -83,8 +83,8 @@ public final class StatusProbe implements AutoCloseable {
     }
 
     /**
-     * Asks all nodes at once. The result is sorted by name. It never fails and arrives within the
-     * timeout.
+     * Asks all nodes at once. The result is sorted by name. The future always completes normally
+     * within the timeout.
      */
     public CompletableFuture<List<NodeStatus>> askAll(long timeoutMillis) {
         List<CompletableFuture<NodeStatus>> answers = new ArrayList<>();
@@ -119,15 +119,19 @@ public final class StatusProbe implements AutoCloseable {
     }
 
     /**
-     * Reads a part of every node's log. The result is sorted by name. It never fails and arrives
-     * within the timeout.
+     * Reads a part of every node's log. The result is sorted by name. The future always completes
+     * normally within the timeout.
      */
     public CompletableFuture<List<LogWindow>> logsOfAll(
             long fromIndex, int count, long timeoutMillis) {
         if (accepts != null) {
             return CompletableFuture.completedFuture(
                     addresses.keySet().stream()
-                            .map(node -> LogWindow.missing(node, "its system reports no log"))
+                            .map(
+                                    node ->
+                                            LogWindow.missing(
+                                                    node,
+                                                    "this system does not expose its Raft log"))
                             .toList());
         }
         List<CompletableFuture<LogWindow>> answers = new ArrayList<>();
@@ -281,8 +285,7 @@ public final class StatusProbe implements AutoCloseable {
             return LogWindow.missing(node, "no answer");
         }
         if (answer.statusCode() != 200) {
-            return LogWindow.missing(
-                    node, "its /log answers " + answer.statusCode() + ", so it shows no log");
+            return LogWindow.missing(node, "GET /log returned HTTP status " + answer.statusCode());
         }
         try {
             JsonNode json = JSON.readTree(answer.body());
@@ -303,7 +306,7 @@ public final class StatusProbe implements AutoCloseable {
                     json.path("commitIndex").asLong(0),
                     entries);
         } catch (JacksonException e) {
-            return LogWindow.missing(node, "its /log is not JSON");
+            return LogWindow.missing(node, "the answer to GET /log is not JSON");
         }
     }
 

@@ -31,8 +31,9 @@ public final class Translation {
     public record Learnt(Ending ending, @Nullable Value value) {}
 
     /**
-     * Returns the request for an operation. The operation is on a versioned register if the value
-     * of a read or write is a pair, or if the new value of a compare-and-set is a pair.
+     * Returns the request for an operation. An operation goes to a versioned register (one that
+     * counts its writes) if its value has the form [version, value], or [version, [expected, new]]
+     * for a compare-and-set.
      *
      * @throws IllegalArgumentException if the protocol has no such request
      */

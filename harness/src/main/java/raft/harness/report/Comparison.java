@@ -11,7 +11,7 @@ public final class Comparison {
     private Comparison() {}
 
     /**
-     * Returns the lines of a table that fits into 80 columns.
+     * Returns the lines of a table with one column for each run.
      *
      * @param leftName what was tested, as the user wrote it
      */

@@ -50,7 +50,8 @@ public record Counterexample(String summary, List<HistoryEvent> events, long toN
     public static Counterexample of(Verdict.Explanation explanation, HistoryIndex history) {
         BitSet numbers = new BitSet();
         for (HistoryEvent event : explanation.events()) {
-            // An excerpt of a history keeps the original indexes, so search for the position.
+            // In an excerpt of a history, an event's index differs from its position. So search for
+            // the event.
             IntStream.range(history.firstAt(event.timeNanos()), history.size())
                     .filter(number -> history.event(number).index() == event.index())
                     .findFirst()

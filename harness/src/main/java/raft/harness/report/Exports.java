@@ -17,8 +17,8 @@ import java.util.Locale;
 import java.util.TreeSet;
 
 /**
- * Exports histories as trace events for Chrome and Perfetto. An event's number is its position in
- * the {@link HistoryIndex}.
+ * Exports histories as trace events for Chrome and Perfetto. The number of a history event is its
+ * position in the {@link HistoryIndex}.
  *
  * <p>Callers pass whole operations, that is, both the invocation and its completion; {@link
  * #wholeOperations} adds missing halves.
@@ -38,7 +38,8 @@ public final class Exports {
      * processes, "clients" and "faults". Each operation and each fault is a slice. Times are in
      * microseconds.
      *
-     * @param events numbers of the events to write, whole operations, in order
+     * @param events the numbers of the history events to write, in order. They must form whole
+     *     operations
      */
     public static void chromeTrace(HistoryIndex history, int[] events, Writer out)
             throws IOException {
@@ -147,8 +148,8 @@ public final class Exports {
     }
 
     /**
-     * Describes an operation, for example "write x 3". If the result differs from the argument, it
-     * follows after an arrow.
+     * Describes an operation, for example "write x 3". Adds an arrow and the result if the result
+     * differs from the argument.
      */
     static String words(HistoryEvent asked, @org.jspecify.annotations.Nullable HistoryEvent ended) {
         StringBuilder words = new StringBuilder(asked.f());

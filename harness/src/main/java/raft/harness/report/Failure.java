@@ -24,8 +24,9 @@ import java.util.stream.Stream;
  *
  * @param rule the broken rule, or "" if the history is not linearizable
  * @param words what happened, in full sentences
- * @param node the node that went wrong, or "" if it is unknown
- * @param fromNanos when it began, since the start of the run; equal to {@code toNanos} for a rule
+ * @param node the node that gave the wrong answer or broke the rule, or "" if it is unknown
+ * @param fromNanos when the failure began, measured from the start of the run. For a broken rule,
+ *     it equals {@code toNanos}
  */
 public record Failure(String rule, String words, String node, long fromNanos, long toNanos) {
     public String headline() {
@@ -46,7 +47,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
     public static List<Failure> of(
             RunFiles run, HistoryIndex history, @Nullable Counterexample why) {
         List<Failure> found = new ArrayList<>();
-        // Rules whose time is unknown were noticed at the end.
+        // A broken rule without a recorded time is placed at the end of the history.
         long endNanos = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
         if (why != null) {
             found.add(
@@ -57,7 +58,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
             String words = broken.path("words").asString("");
             long millis = broken.path("millis").asLong(-1);
             long nanos = millis < 0 ? endNanos : millis * 1_000_000;
-            // The simulator puts the time and the rule before the sentence.
+            // The simulator's text starts with the time and the rule's name. Remove both.
             int sentence = words.indexOf(rule + ": ");
             found.add(
                     new Failure(
@@ -100,7 +101,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
     /**
      * What the cluster was doing at that time.
      *
-     * @param situation how the node came to be wrong, or "" if it is unknown
+     * @param situation why the node was wrong, or "" if it is unknown
      * @param surroundings the leaders and the active faults, one sentence each
      */
     public record Context(String situation, List<String> surroundings) {}
@@ -123,7 +124,8 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
      */
     public List<String> lastMessages(RunFiles run, HistoryIndex history) {
         List<String> nodes = history.header().nodes();
-        // The lab notices a broken rule while a message is sent, and rounds that time down.
+        // The time of a broken rule is rounded down to milliseconds. Add one millisecond to include
+        // the message that broke the rule.
         long micros = toNanos / 1000 + 1000;
         NodeMessages messages =
                 NodeMessages.read(run.folder(), nodes, history, micros, problem -> {});
@@ -132,7 +134,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
             lines.add(
                     String.format(
                             Locale.ROOT,
-                            "All messages are in %s. Add %d ms to these times to find them there.",
+                            "All messages are in %s. The times in that file are %d ms later.",
                             NodeMessages.FILE,
                             messages.aheadMicros() / 1000));
         }
@@ -146,7 +148,8 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
         long end =
                 Math.max(toNanos, history.size() == 0 ? 0 : history.timeNanos(history.size() - 1));
         for (FaultSpan fault : faults) {
-            // A fault can have an effect before it is proven: links are cut one after the other.
+            // A fault counts from the moment it was requested, because it can have an effect before
+            // it is proven.
             if (fault.askedNanos() <= toNanos && fault.endNanos(end) >= fromNanos) {
                 words.add(
                         String.format(

@@ -48,7 +48,10 @@ public record FaultSpan(
         return name.replaceFirst(" #\\d+$", "");
     }
 
-    /** Returns when the fault's heal finished, proven or not, or else the end of the run. */
+    /**
+     * Returns when the healing of the fault finished, with or without proof. If it never finished,
+     * returns the end of the run.
+     */
     public long endNanos(long runEndNanos) {
         return healedNanos >= 0 ? healedNanos : runEndNanos;
     }

@@ -6,8 +6,7 @@ import raft.checker.history.HistoryIndex;
 /**
  * Finds where two histories start to differ.
  *
- * <p>Times are compared separately: two runs of the same seed on containers do the same things at
- * different times.
+ * <p>Times are compared separately, because two runs may do the same things at different times.
  *
  * @param sameEvents number of events from the start that are equal except for their times
  * @param sameTimes number of events from the start that also have the same times

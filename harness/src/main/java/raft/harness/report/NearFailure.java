@@ -4,8 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 
 /**
- * Keeps only the items near a run's failure, or near its end if it did not fail. With all items of
- * a long run, the page would be slow to open. Items must arrive in the order of their times.
+ * Keeps only the items (such as messages) near a run's failure, or near its end if it did not fail.
+ * A report with all items of a long run would be slow to open. Items must arrive in the order of
+ * their times.
  */
 final class NearFailure<T> {
     private final ArrayDeque<T> kept = new ArrayDeque<>();
@@ -25,7 +26,8 @@ final class NearFailure<T> {
 
     void add(T item, long micros) {
         if (micros > failureMicros) {
-            // Once full, drop the oldest items until a quarter of all are from after the failure.
+            // Once full, drop the oldest items until a quarter of the kept items are from after the
+            // failure.
             if (kept.size() >= countMax && afterCount >= countMax / 4) {
                 endsEarly = true;
                 return;

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
  *
  * @param id the node's name
  * @param roles the node's roles; each one lasts until the next
- * @param changes votes and changes of the Raft log near the run's failure, as the node reported
- *     them
+ * @param changes what the node reported about its votes and its Raft log, around the time when the
+ *     run failed
  * @param logs lines of node.log whose time is known
  * @param clock how far the node's clock was off
  */
@@ -47,8 +47,8 @@ record NodeLane(
 
     /**
      * @param topic "vote", "log", "commit", "truncate", "snapshot" or "config"
-     * @param value depends on the topic: the candidate, the new entry's index and term ("17/3"),
-     *     the commit index, or the first removed index
+     * @param value the candidate for "vote", the new entry's index and term ("17/3") for "log", the
+     *     commit index for "commit", the first removed index for "truncate"
      */
     record Change(long micros, String topic, long term, String value, String words) {}
 
@@ -75,8 +75,8 @@ record NodeLane(
      * Reads the nodes of a run's folder, sorted by name. Unreadable files are reported and left
      * out.
      *
-     * @param failureMicros when the run failed; Long.MAX_VALUE if it did not. Only the changes near
-     *     it are kept
+     * @param failureMicros when the run failed, or Long.MAX_VALUE if it did not fail. Only the
+     *     changes near this time are kept
      */
     static List<NodeLane> read(Path runFolder, long failureMicros, Consumer<String> problems) {
         List<NodeLane> lanes = new ArrayList<>();
@@ -273,8 +273,8 @@ record NodeLane(
 
         /**
          * Combines what the node reported with what the harness saw. The harness's status samples
-         * show whether the node answered. They show its role only until the node itself reports
-         * one.
+         * show whether the node answered. The role in a sample is used only until the node reports
+         * a role itself.
          */
         private List<Role> roles(List<Change> changes) {
             List<Role> roles = new ArrayList<>();

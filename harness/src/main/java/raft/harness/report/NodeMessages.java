@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * The messages between nodes, for runs that recorded them in {@code messages.jsonl}.
  *
  * @param types message types; {@link Sent#type} is an index into this list
- * @param areIncomplete whether messages far from the failure or the end were left out
+ * @param areIncomplete whether there were too many messages, so that some were left out
  * @param aheadMicros how far the times in the file are ahead of those in the history
  */
 record NodeMessages(
@@ -38,7 +38,7 @@ record NodeMessages(
 
     private static final NodeMessages NONE = new NodeMessages(List.of(), List.of(), false, 0);
 
-    /** What a message is for. The page draws each purpose in its own way. */
+    /** What a message is for. The report draws each purpose in its own way. */
     enum Purpose {
         VOTE,
         APPEND,
@@ -61,7 +61,8 @@ record NodeMessages(
     record Type(String name, Purpose purpose) {}
 
     /**
-     * One copy of a message. Times are microseconds since the workload began.
+     * A message that was sent. A message that arrived twice has two of these records. Times are
+     * microseconds since the workload began.
      *
      * @param tookMicros time until it arrived; -1 if it was lost
      * @param from index of the sender in the list of nodes
@@ -73,7 +74,7 @@ record NodeMessages(
     /**
      * Reads the messages of a run; none if the file does not exist.
      *
-     * @param nodes the nodes in the order of the page
+     * @param nodes the nodes in the order in which the report shows them
      * @param history the run's history. Times in the file count from the start of the cluster, so
      *     the first request is used to align them with the times in the history.
      * @param failureMicros when the run failed; Long.MAX_VALUE if it did not
@@ -129,8 +130,9 @@ record NodeMessages(
     }
 
     /**
-     * Returns the last messages of each type before a failure, one per sender, oldest first. An
-     * answer with "true" and one with "false" count as two types. Lost messages are left out.
+     * Returns the last messages before a failure, oldest first: at most {@link #LAST_PER_TYPE} of
+     * each type, from different senders. An answer with "true" and one with "false" count as two
+     * types. Lost messages are left out.
      *
      * @param nodes as in {@link #read}
      * @param node only the messages from and to this node; "" for all

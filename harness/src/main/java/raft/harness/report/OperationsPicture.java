@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Draws a counterexample as text: the few operations that contradict each other, each with its
- * label.
+ * Draws a counterexample as text: the few operations that contradict each other, each with a label
+ * such as "w 4=178".
  *
  * <p>The events keep their order, but the time axis is not to scale: a short operation is as wide
  * as its label, and long operations and gaps share the remaining columns.
@@ -85,7 +85,7 @@ public final class OperationsPicture {
         Map<Object, char[]> rows = new LinkedHashMap<>();
         for (Operation operation : picture.operations) {
             // An operation gets its own row if the labels do not fit, or if it has no end and its
-            // process starts another one.
+            // process starts another operation.
             boolean alone = !labelsFit || (operation.to < 0 && picture.continues(operation));
             Object row = alone ? operation : operation.process;
             picture.draw(operation, rows.computeIfAbsent(row, _ -> picture.blank()));
@@ -103,7 +103,7 @@ public final class OperationsPicture {
     /**
      * Chooses the column of each event.
      *
-     * @return whether each operation is as wide as its label
+     * @return whether each label fits inside its operation
      */
     private boolean place() {
         int[] least = new int[events.size()];

@@ -23,7 +23,8 @@ public final class Page {
      * A line chart over time.
      *
      * @param utcSeconds times, in rising order
-     * @param lines by name, one value for each time; NaN if there is none
+     * @param lines the values of each line, keyed by its name. A line has one value for each time;
+     *     NaN marks a gap
      */
     public record Chart(String title, List<Long> utcSeconds, Map<String, List<Double>> lines) {}
 
@@ -32,7 +33,8 @@ public final class Page {
      *
      * @param navigation links at the top, as HTML
      * @param body as HTML
-     * @param data for the page's script, by name: "trends" is a list of {@link Chart}
+     * @param data named values for the page's script. The value of "trends" is a list of {@link
+     *     Chart}
      */
     public static String of(
             String title, String navigation, String body, Map<String, Object> data) {
@@ -74,7 +76,9 @@ public final class Page {
         return Map.of("title", chart.title, "times", chart.utcSeconds, "lines", lines);
     }
 
-    /** Parses the start time from the name of a run or a night; 0 if the name has none. */
+    /**
+     * Parses the start time from the name of a test run or a nightly run; 0 if the name has none.
+     */
     public static long utcSeconds(String name) {
         try {
             return LocalDateTime.parse(name.substring(0, Math.min(15, name.length())), NAME)

@@ -26,7 +26,10 @@ import java.util.zip.GZIPOutputStream;
  * run.
  */
 final class PageData {
-    /** A larger number would make the page slow to open. Longer histories are shown in parts. */
+    /**
+     * More operations would make the page slow to open. A page shows only a part of a longer
+     * history.
+     */
     static final int OPERATIONS_MAX = 400_000;
 
     private final HistoryIndex history;

@@ -202,7 +202,10 @@ public final class ReportPage {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Returns a time range with as many operations as fit, near the failure if there is one. */
+    /**
+     * Returns a time range with as many operations as a page can hold, near the failure if there is
+     * one.
+     */
     private long[] smallerWindow(long fromNanos) {
         long middle = failures.isEmpty() ? -1 : failures.getFirst().fromNanos();
         int begin =
@@ -367,7 +370,9 @@ public final class ReportPage {
                 "<h3 class=\"part\">The operations that matter"
                         + "</h3><div class=\"figure\" id=\"figure\" tabindex=\"0\""
                         + " role=\"group\" aria-label=\"The contradiction\"></div>");
-        out.append("<details><summary>Its events</summary><div class=\"scroll\"><table>");
+        out.append(
+                "<details><summary>Events of these operations</summary><div"
+                        + " class=\"scroll\"><table>");
         out.append("<thead><tr><th class=\"num\">event</th><th class=\"num\">time</th>");
         out.append("<th class=\"num\">process</th><th>type</th><th>operation</th>");
         out.append("<th>value</th><th>node</th></tr></thead><tbody>");

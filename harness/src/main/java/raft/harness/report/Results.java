@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The content of results.json, which the summary prints. Times are in the unit of their name.
- * Points in time count from the start of the workload.
+ * The content of results.json. The name of each time field gives its unit. Points in time count
+ * from the start of the workload.
  *
  * @param verdict {@link Outcome#label}
  * @param operations number of client operations that were started
@@ -23,12 +23,12 @@ import java.util.Map;
  * @param explanation which operations contradict each other; null unless there is a violation
  * @param counterexample the smallest impossible part of the history that was found, as history
  *     lines; null unless there is a violation
- * @param reasons broken rules, errors, and why the check gave up; unmet conditions for enough
- *     evidence are in {@code gates}
- * @param brokenRules all broken rules except linearizability, with their times
+ * @param reasons the other reasons for the verdict: broken rules, errors, and why the check gave
+ *     up. The checks for enough evidence are in {@code gates}
+ * @param brokenRules broken rules other than linearizability, with their times
  * @param linearizability the checker's own verdict, before the gates are applied: "valid",
  *     "violation", "unknown" or "not-checked"
- * @param counts by operation, then by outcome (invoke, ok, fail, info)
+ * @param counts number of history events by operation, then by type (invoke, ok, fail, info)
  * @param errors how often each error occurred
  * @param repeat the command that repeats the run
  */
@@ -66,8 +66,10 @@ public record Results(
     public record GateResult(String name, boolean passed, String words) {}
 
     /**
-     * @param injected "installed", "skipped", "indeterminate" or "never" (the run ended first)
-     * @param healed result of the heal, with the same values as {@code injected}
+     * @param injected "installed" (proven), "skipped", "indeterminate" (tried but not proven) or
+     *     "never" (the run ended first)
+     * @param healed result of the heal, with the same values as {@code injected}; "installed" means
+     *     that the fault is proven to be gone
      * @param longestUnavailableMillis longest time between two successes, from the start of the
      *     fault to the first success after its end; -1 if not recorded
      * @param recoveryMillis from the end of the fault to the first success of an operation started

@@ -54,7 +54,7 @@ public final class RunFiles {
     public static String whyNoHistory(Path folder) {
         return Files.exists(folder.resolve(THINNED))
                 ? "this run was valid and its history was removed to save space; the command in"
-                        + " test.json repeats it"
+                        + " test.json repeats the run"
                 : "nothing was recorded in this run";
     }
 
@@ -116,8 +116,8 @@ public final class RunFiles {
     }
 
     /**
-     * Returns the sizes and times of the files that a summary depends on, to notice when they
-     * change.
+     * Returns the sizes and modification times of the files that {@link #summary} reads. If they
+     * change, the summary is out of date.
      */
     static String stamp(Path folder) {
         // java.io.File does not throw exceptions for missing files. That matters here, because this

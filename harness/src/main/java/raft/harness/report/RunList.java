@@ -40,7 +40,8 @@ public final class RunList {
     }
 
     /**
-     * One entry of the index. The stamp tells whether the entry is up to date.
+     * One entry of the index. The stamp holds the sizes and times of the run's files. If those
+     * change, the entry is out of date.
      *
      * @param json the {@link RunSummary}
      */
@@ -90,8 +91,8 @@ public final class RunList {
     }
 
     /**
-     * Checks the files of the returned runs only. With thousands of runs, checking all of them
-     * would take almost all of the time.
+     * Looks for changed files only in the runs that it returns. With thousands of runs, looking in
+     * all of them would be slow.
      */
     private Newest newest(int count, Map<String, Line> kept) throws IOException {
         List<Found> found = found(kept);

@@ -30,7 +30,7 @@ import java.util.Map;
  * @param operations number of operations that clients started, -1 if unknown
  * @param seconds duration of the run
  * @param bytes size of the history, -1 if there is none
- * @param longestUnavailableMillis longest time between two successes
+ * @param longestUnavailableMillis longest time between two successful operations
  * @param succeeded number of operations that ended with ok, -1 if unknown
  * @param why the main reason for the verdict; "" if it is valid
  * @param repeat the command that repeats the run
@@ -71,8 +71,8 @@ public record RunSummary(
     /**
      * Parses a summary that Jackson's databind wrote.
      *
-     * <p>It reads token by token, because loading databind would take longer than everything else
-     * that a list of runs needs. Unknown fields are ignored.
+     * <p>This method reads token by token, because loading databind would take longer than
+     * everything else that a list of runs needs. Unknown fields are ignored.
      *
      * @throws JacksonException if the text is not a summary
      */
@@ -81,7 +81,7 @@ public record RunSummary(
         List<String> faults = new ArrayList<>();
         try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
-                throw new StreamReadException(in, "a summary is an object");
+                throw new StreamReadException(in, "the summary is not a JSON object");
             }
             for (String name = in.nextName(); name != null; name = in.nextName()) {
                 JsonToken token = in.nextToken();
@@ -120,7 +120,7 @@ public record RunSummary(
     private static String text(JsonParser in, Map<String, String> texts, String name) {
         String text = texts.get(name);
         if (text == null) {
-            throw new StreamReadException(in, "a summary without " + name);
+            throw new StreamReadException(in, "the summary has no field " + name);
         }
         return text;
     }

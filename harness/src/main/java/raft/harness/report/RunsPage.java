@@ -92,7 +92,7 @@ public final class RunsPage {
             }
         }
         body.append("<section id=\"matrix\"><h2>Verdicts</h2><p class=\"small muted\">Each cell");
-        body.append(" shows valid runs / all runs, and links to its newest failed run, if any.");
+        body.append(" shows valid runs / all runs, and links to its newest violation, if any.");
         body.append(" Runs with a planted bug are left out.</p>");
         body.append("<div class=\"scroll\"><table class=\"matrix\">");
         body.append("<thead><tr><th>workload · faults</th>");

@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
- * Explains in a few sentences how a node came to be wrong: which node was the leader, and what kept
- * the node from knowing it.
+ * Explains in a few sentences the situation of a node that gave a wrong answer: who was the leader,
+ * and which fault kept the node from talking to the others.
  */
 final class Situation {
     /**
@@ -47,7 +47,7 @@ final class Situation {
     /**
      * Describes the situation of a node.
      *
-     * @return "" if the run did not record it
+     * @return "" if the run recorded no leader up to that time and no fault that hindered the node
      */
     static String of(List<NodeLane> lanes, List<FaultSpan> faults, String node, long nanos) {
         Situation situation = new Situation(lanes, faults);
@@ -73,7 +73,10 @@ final class Situation {
         return newest != null && !newest.node.equals(node) && newest(nanos, node) != null;
     }
 
-    /** Returns the leadership with the highest term, of one node or of all. */
+    /**
+     * Returns the leadership with the highest term that had begun by {@code nanos}. If {@code node}
+     * is not null, only that node counts.
+     */
     private @Nullable Leadership newest(long nanos, @Nullable String node) {
         Leadership newest = null;
         for (Leadership one : leaderships) {
@@ -114,7 +117,10 @@ final class Situation {
                 : newest.node + " had replaced " + node + " as leader " + since + " earlier.";
     }
 
-    /** Returns which fault kept a node from talking to the others, as a clause, or "". */
+    /**
+     * Returns a clause that names the fault that kept a node from talking to the others, or "" if
+     * there is no such fault.
+     */
     private String hindrance(String node, long nanos) {
         for (FaultSpan fault : faults) {
             boolean over = fault.healedNanos() >= 0 && fault.healedNanos() < nanos;

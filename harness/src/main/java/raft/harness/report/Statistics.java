@@ -38,8 +38,8 @@ public record Statistics(
     /**
      * Outcomes of one kind of operation.
      *
-     * @param unknown ended with info, so the operation may or may not have happened
-     * @param open has no completion, so the operation may or may not have happened
+     * @param unknown number of operations that ended with "info": they may or may not have happened
+     * @param open number of operations that never ended: they may or may not have happened
      */
     public record Counts(long invoked, long ok, long failed, long unknown, long open) {}
 
@@ -181,10 +181,7 @@ public record Statistics(
         }
     }
 
-    /**
-     * Returns the smallest value that is at least as large as {@code share} of all values (nearest
-     * rank).
-     */
+    /** Returns a quantile by the nearest-rank method. A {@code share} of 0.5 gives the median. */
     static double quantile(double[] sorted, double share) {
         int rank = (int) Math.ceil(share * sorted.length);
         return sorted[Math.clamp(rank - 1, 0, sorted.length - 1)];

@@ -96,7 +96,7 @@ public final class Summary {
                     .forEach(gate -> lines.add("  " + gate.words()));
         }
         lines.add("");
-        // A program may have leaders without reporting roles.
+        // Do not print "0 leaders": a program may have a leader without reporting it.
         lines.add(
                 (results.leaders().isEmpty()
                                 ? "  "

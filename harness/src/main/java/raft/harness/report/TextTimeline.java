@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
  * Draws a time range of a history for a terminal.
  *
  * <p>Faults are drawn as bars. Below them, each process has a row with its operations. If there are
- * too many operations for that, bars show how many ended in each column.
+ * too many operations for that, a histogram shows how many operations ended at each time.
  */
 public final class TextTimeline {
     static final String LEGEND =
-            "  [w 3] from invocation to ok   [w 3! failed   [w 3? unknown, may still happen";
+            "  [w 3] succeeded   [w 3! failed   [w 3? unknown, may still happen";
 
     private static final int LABEL = 17;
     private static final int LANES_MAX = 40;
@@ -43,8 +43,8 @@ public final class TextTimeline {
     /**
      * Returns the lines of the drawing.
      *
-     * @param events numbers of the events to show, in order; invocations come with their
-     *     completions
+     * @param events numbers of the events to show, in order; must include the completion of each
+     *     invocation that has one
      * @param width columns of the terminal
      */
     public static List<String> draw(
@@ -197,7 +197,7 @@ public final class TextTimeline {
         lines.add(
                 String.format(
                         Locale.ROOT,
-                        "  each column covers %s; the number on the left is the tallest bar",
+                        "  each column covers %s; the number on the left is the row's maximum",
                         time((toNanos - fromNanos) / columns)));
         lines.add("  to see operations one by one: --since, --until, --key or --process");
     }

@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests the client of another system before a run, so that its bugs are not blamed on the system.
+ * Tests the client of another system before a run, so that the client's bugs are not blamed on the
+ * system.
  *
  * <p>The test takes about three seconds. It uses its own keys and leaves no trace in the history.
  * It finds the mistakes that look like a bug of the system: a write that is reported as failed but
@@ -116,7 +117,11 @@ final class ClientSelfTest {
                 all(List.of(invocation("cas", key, Value.of(other, next()), 0))).getFirst();
         if (wrong.type() == Type.OK) {
             throw new WrongException(
-                    "a cas replaced " + other + ", but the value was " + now + "; it must fail");
+                    "a cas that expected "
+                            + other
+                            + " succeeded, but the value was "
+                            + now
+                            + "; such a cas must fail");
         }
         for (int race = 0; race < RACES; race++) {
             List<Invocation> rivals = new ArrayList<>();
@@ -185,8 +190,9 @@ final class ClientSelfTest {
     }
 
     /**
-     * The pause may have started an election, and a node can stay in it for seconds after the
-     * others work again. The run's first fault would then hit a cluster that has no node to spare.
+     * Waits a limited time until no node is a candidate. After the pause, a node can remain a
+     * candidate for seconds while the others already work. If the run's first fault stopped another
+     * node then, the cluster could lose its majority.
      */
     private void awaitEndOfElections() throws InterruptedException {
         long deadlineNanos = cluster.nowNanos() + READY_NANOS;

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 
 /**
  * What is known about the cluster during a run: the leader, the nodes that are away (down, frozen,
- * removed or cut off), and the nodes that have not caught up. The interpreter passes on everything
- * that it learns, and asks whether a fault's trigger has fired.
+ * removed or cut off), and the nodes that have not caught up. The {@link Interpreter} tells this
+ * class what it learns, and asks it whether a fault's trigger has fired.
  */
 final class ClusterState {
     private final List<String> members;
@@ -37,7 +37,7 @@ final class ClusterState {
     /** The last known commit index of each node. */
     private final Map<String, Long> commitIndexes = new HashMap<>();
 
-    /** The nodes that each started fault keeps away, or has kept away. */
+    /** For each fault that has started, the nodes that it keeps away or has kept away. */
     private final Map<Long, Set<String>> awayBy = new HashMap<>();
 
     private final Set<Long> ended = new HashSet<>();
@@ -46,12 +46,12 @@ final class ClusterState {
     private final List<String> rejoined = new ArrayList<>();
 
     /**
-     * Nodes that were away and have not caught up, in the order in which they left. The value is
-     * the commit index that the node must reach.
+     * Nodes that are away or have not caught up since, in the order in which they left. The value
+     * is the commit index that the node must reach; {@code Long.MAX_VALUE} until the node returns.
      */
     private final Map<String, Long> behind = new LinkedHashMap<>();
 
-    /** The number of matching lines for each {@code log-line} trigger, by its text. */
+    /** For the text of each {@code log-line} trigger, the number of lines that contained it. */
     private final Map<String, Long> lineCounts = new TreeMap<>();
 
     ClusterState(List<String> members, FaultPlan plan) {

@@ -39,7 +39,7 @@ import java.util.function.Consumer;
  * Measures how many operations per second the harness itself can handle.
  *
  * <p>It runs the whole path (workload, interpreter, history on disk, protocol over loopback)
- * against a server that answers immediately. If a real cluster reaches fewer operations, the
+ * against a server that answers immediately. If a real cluster is much slower than that, the
  * cluster is the limit, not the harness.
  */
 public final class HarnessBench {
@@ -52,7 +52,8 @@ public final class HarnessBench {
      * @param rounds repetitions for each number; the median is reported
      * @param roundMillis length of one round
      * @param lines receives a line of text for each result
-     * @return results by name, for one JSON object
+     * @return the median operations per second for each number of processes, keyed by JSON field
+     *     name
      */
     public static Map<String, Object> measure(
             List<Integer> concurrency, int rounds, long roundMillis, Consumer<String> lines)

@@ -43,14 +43,14 @@ import java.util.stream.Stream;
  * The loop that runs a test. Only this class asks the workload for operations, starts operations
  * and faults, and writes the history.
  *
- * <p>This makes the history a total order. An invocation is written before the cluster receives it,
- * and a completion after the answer has arrived. So no recorded interval is shorter than the real
- * one.
+ * <p>The loop runs in one thread, so the history is a total order. An invocation is written before
+ * the cluster receives it, and a completion after the answer has arrived. So no recorded interval
+ * is shorter than the real one.
  *
  * <p>The loop never sleeps and reads no clock of its own. {@link Cluster#poll} does both, so the
  * same loop also runs on a simulated cluster in virtual time.
  *
- * <p>The phases are: the workload with faults, the heal, a final read of every key, and a
+ * <p>The phases are: the workload with faults, healing all faults, a final read of every key, and a
  * comparison of the nodes' states. The final reads are repeated until they succeed or the time is
  * up.
  */
@@ -62,14 +62,14 @@ public final class Interpreter {
 
     private static final long PROGRESS_EVERY_NANOS = 5_000_000_000L;
 
-    /** How long a member that fell behind has to catch up at the end. */
+    /** How long the end of the run waits for all members to catch up. */
     private static final long STATES_PATIENCE_NANOS = 10_000_000_000L;
 
     private static final long FAULT_PATIENCE_NANOS = 60_000_000_000L;
 
     private static final long FIRST_WRITE_PATIENCE_MILLIS = 15_000;
 
-    /** Fewer writes without a success do not show that a cluster is stuck. */
+    /** Between two faults, a cluster counts as stuck only after this many unsuccessful writes. */
     private static final long VAIN_WRITES_MIN = 20;
 
     private static final long POSTPONE_STEP_MILLIS = 20;
@@ -149,7 +149,8 @@ public final class Interpreter {
 
     private final Map<Long, HistoryEvent> outstanding = new HashMap<>();
 
-    // The faults, in one collection for each stage.
+    // A fault moves through these collections: waiting, perhaps armed, installing, inForce,
+    // healing.
     private final ArrayDeque<PlannedFault> waiting;
 
     /**
@@ -171,7 +172,10 @@ public final class Interpreter {
      */
     private long postponedMillis;
 
-    /** When the last fault was healed; -1 if the cluster has decided a write since then. */
+    /**
+     * When the last fault was healed; -1 if a write has succeeded since then. A cas that found
+     * another value counts as a success.
+     */
     private long recoveringSinceNanos = -1;
 
     /** Number of writes that ended since {@link #recoveringSinceNanos}. */
@@ -334,8 +338,8 @@ public final class Interpreter {
     }
 
     /**
-     * Runs the workload's final operations. Each is repeated until it succeeds, and may lead to
-     * more operations.
+     * Runs the workload's final operations. Each is repeated until it succeeds or the time is up. A
+     * result may lead to more operations.
      */
     private void readEverything() throws InterruptedException {
         ArrayDeque<FinalOperation> todo = new ArrayDeque<>();
@@ -371,7 +375,8 @@ public final class Interpreter {
                                 ? new FinalOperation(
                                         workload.finalAgain(tried.operation), tried.node)
                                 : tried);
-                // While the cluster elects a leader, it refuses immediately. Wait a little instead
+                // While the cluster elects a leader, it refuses requests immediately. Wait a little
+                // instead
                 // of sending thousands of requests.
                 pauseUntilNanos = now() + 100_000_000L;
             }
@@ -382,8 +387,8 @@ public final class Interpreter {
     }
 
     /**
-     * Observes the members until all have applied the same log. This happens soon, because clients
-     * no longer write. Returns after the first observation if no node reports a hash of its state.
+     * Observes the members until all have applied the same log, or until the time is up. Returns
+     * after the first observation if no node reports a hash of its state.
      */
     private void compareStates() throws InterruptedException {
         long deadlineNanos = now() + STATES_PATIENCE_NANOS;
@@ -560,7 +565,9 @@ public final class Interpreter {
         }
     }
 
-    /** Returns whether all faults are healed, but the cluster has accepted no write since. */
+    /**
+     * Returns whether the next fault must wait because no write has succeeded since the last heal.
+     */
     private boolean awaitsRecovery() {
         return cluster.mustRecover()
                 && recoveringSinceNanos >= 0
@@ -615,8 +622,8 @@ public final class Interpreter {
     }
 
     /**
-     * A fault that targets the leader also waits until there is a leader, or it would hit a
-     * follower.
+     * A fault that targets the leader also waits until there is a leader. Otherwise the fault would
+     * hit a follower.
      */
     private boolean isTriggered(PlannedFault fault, long mark) {
         return state.happened(fault.trigger(), mark)
@@ -683,8 +690,9 @@ public final class Interpreter {
             state.faultStarted(fault.id(), skipped ? null : resolved.action());
             // A fault that is not proven may be partly active, so it is healed like the others.
             inForce.put(fault.id(), fault);
-            // Containers need up to a second to freeze or to cut links, and to prove it. Without
-            // this extension, a short fault would end before it had any effect.
+            // In containers, injecting and proving a fault can take a second. So keep the fault for
+            // at least half its duration from now. Otherwise a short fault would end before it had
+            // any effect.
             long earliestMillis = now() / 1_000_000 + fault.durationMillis() / 2;
             if (earliestMillis > endMillis.getOrDefault(fault.id(), fault.endMillis())) {
                 endMillis.put(fault.id(), earliestMillis);
@@ -759,8 +767,8 @@ public final class Interpreter {
     // ---- The history ----
 
     /**
-     * Waits for the next completion until {@code deadlineNanos}. Returns the history event if an
-     * operation ended, otherwise null.
+     * Waits for the next completion until {@code deadlineNanos}, but for at most 200 ms. Returns
+     * the history event if an operation ended, otherwise null.
      */
     private @Nullable HistoryEvent take(long deadlineNanos) throws InterruptedException {
         long absoluteNanos =

@@ -16,8 +16,9 @@ import java.util.function.Consumer;
  * Checks the history in a separate thread during the run, so that a violation is reported
  * immediately.
  *
- * <p>The whole history is checked again after the run, and that check decides unless it runs out of
- * budget. If the thread cannot keep up, it stops checking instead of slowing down the run.
+ * <p>The whole history is checked again after the run. A violation found here counts only if that
+ * later check reaches no verdict. If the thread cannot keep up, it stops checking instead of
+ * slowing down the run.
  */
 final class LiveWatch implements AutoCloseable {
     private static final int QUEUE_LENGTH = 1 << 17;
@@ -90,7 +91,7 @@ final class LiveWatch implements AutoCloseable {
                 : null;
     }
 
-    /** Waits until the queued events are checked, and reports the result. */
+    /** Waits up to 5 s for the check to finish. If it finishes, reports the result. */
     @Override
     public void close() {
         if (!queue.offer(END)) {

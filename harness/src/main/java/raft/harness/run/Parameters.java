@@ -11,7 +11,8 @@ import java.util.List;
  *
  * @param run the run's id, unique on this machine
  * @param cluster "docker", "sim" or "bin" (programs of the user)
- * @param system the system under test; "raft" is our own node
+ * @param system name of the system under test; "raft" for our own node, "bin" for a program of the
+ *     user
  * @param image the node's container image, or null for our own node
  * @param bin the user's program, or null if the run does not use {@code --bin}
  * @param plantedBug id of the planted bug, or null for the correct node

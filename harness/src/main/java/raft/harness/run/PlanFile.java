@@ -27,14 +27,14 @@ public final class PlanFile {
 
     private PlanFile() {}
 
-    /** Older plans lack some fields, which then have their default values. */
+    /** Version of the file format. Older versions lack some fields, which get default values. */
     private static final int SCHEMA = 3;
 
     record Document(int schema, List<PlannedFault.Line> faults) {}
 
     /**
-     * Returns the content of plan.json. With a {@code record}, it includes the concrete action of
-     * each fault.
+     * Returns the content of plan.json. If the record of a run is given, the content also says
+     * which action each fault took in that run.
      */
     static Document document(FaultPlan plan, @Nullable RunRecord record) {
         Map<Long, FaultAction> resolved = new HashMap<>();

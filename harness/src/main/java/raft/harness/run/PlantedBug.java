@@ -42,7 +42,7 @@ import javax.tools.ToolProvider;
 public record PlantedBug(String id, String title, String file, String find, String replace) {
     private static final String FILE_ENDING = ".json";
     private static final String NEEDS =
-            "the planted bug %s needs id, title, file, find and replace";
+            "the planted bug %s needs the fields id, title, file, find and replace";
 
     /**
      * Returns a built-in planted bug, or reads one of the user's own.
@@ -113,8 +113,8 @@ public record PlantedBug(String id, String title, String file, String find, Stri
     }
 
     /**
-     * Returns the ids of all built-in bugs. Those that begin with B are benign and must not be
-     * reported.
+     * Returns the ids of all built-in bugs. Ids that begin with B are harmless edits, for which the
+     * lab must not report a violation.
      */
     public static List<String> ids() {
         try (InputStream in = PlantedBug.class.getResourceAsStream("planted/index.txt")) {
@@ -138,8 +138,8 @@ public record PlantedBug(String id, String title, String file, String find, Stri
      * @param sourceRoot the node's sources, raft-node/src/main/java
      * @param workFolder folder for the build; its old content is deleted
      * @return a jar that can replace the correct node's jar
-     * @throws IOException if sources cannot be read, the text does not occur exactly once, or the
-     *     edited sources do not compile
+     * @throws IOException if sources cannot be read, {@link #find} does not occur exactly once, or
+     *     the edited sources do not compile
      */
     public Path build(Path sourceRoot, Path workFolder) throws IOException {
         FileTools.deleteTree(workFolder);

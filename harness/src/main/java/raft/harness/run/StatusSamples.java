@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
  * Saves the status of the nodes in {@code nodes/ID/status.jsonl}. It adds a line when a node's
  * role, term or reachability changes, and otherwise every few seconds.
  *
- * <p>Each line contains the run's time and the wall clock time. The report uses both to place the
- * nodes' logs on the run's timeline.
+ * <p>Each line contains the time since the workload began, and the wall clock time. The report uses
+ * both to place the nodes' logs on the run's timeline.
  */
 final class StatusSamples {
     private static final long EVERY_NANOS = 5_000_000_000L;

@@ -59,7 +59,7 @@ import java.util.stream.Stream;
  * history, and checks that the run tested enough ({@link Gate}).
  *
  * <p>If a step fails, everything recorded so far is still kept and judged, and the cluster is
- * removed. A later failure never hides a violation.
+ * removed. Such a failure never hides a violation that was already found.
  */
 public final class TestRun {
     /** Starts the cluster under test. Node logs go to the run's folder. */
@@ -87,7 +87,10 @@ public final class TestRun {
     /** Kind of a cluster that runs the user's own programs. */
     private static final String PROGRAMS = "bin";
 
-    /** A shorter run has no time for the elections that the recipes for programs need. */
+    /**
+     * Minimum length of a run that gets the extra faults of {@link FaultChoice#forPrograms}. Those
+     * faults need time for elections.
+     */
     private static final long RECIPES_MILLIS_MIN = 30_000;
 
     private static final Duration FINAL_PHASE = Duration.ofSeconds(30);
@@ -186,7 +189,7 @@ public final class TestRun {
      * Runs a test.
      *
      * @param workload what clients do
-     * @param choice the requested faults, which the gates require to be proven
+     * @param choice the requested faults; {@link Gate} checks that they were proven
      * @param plan the fault plan, or null to generate it from the seed after the cluster has
      *     reported which faults it supports
      * @param root the folder of all runs, usually histories/
@@ -221,8 +224,8 @@ public final class TestRun {
     }
 
     /**
-     * Starts the cluster, runs the test and stops the cluster. A failure becomes a reason in the
-     * results.
+     * Starts the cluster, runs the test and stops the cluster. If a step fails, its error is kept
+     * for the results.
      */
     private void work(ClusterStarter starter) throws InterruptedException {
         try (Cluster cluster = starter.start(folder.path(), progress)) {
@@ -280,7 +283,7 @@ public final class TestRun {
                 }
             }
         } catch (IOException | JacksonException e) {
-            fail("the nodes' changes could not be read back: " + e.getMessage());
+            fail("the nodes' state transitions could not be read back: " + e.getMessage());
         }
     }
 
@@ -298,7 +301,8 @@ public final class TestRun {
         Map<FaultKind, String> impossible = cluster.impossible();
         choice.impossible(impossible).forEach(progress);
         choice = choice.within(impossible.keySet());
-        // The gates ask only for the faults that the user chose, not for these recipes.
+        // Programs get extra fault recipes. These go into the plan but not into 'choice', so the
+        // gates do not require them.
         boolean addsRecipes =
                 parameters.cluster().equals(PROGRAMS)
                         && parameters.nodes() >= 3
@@ -407,8 +411,8 @@ public final class TestRun {
             interpreter.run();
         } finally {
             List<Judgment> broken = brokenRules(transitions);
-            // A cluster of simulated nodes or programs sees more than its nodes report, so it
-            // checks the rules itself.
+            // A cluster of simulated nodes or programs checks Raft's rules itself, because it knows
+            // more than the nodes report.
             judgments.addAll(cluster instanceof SelfChecking ? findings(cluster) : broken);
             cluster.crashes()
                     .forEach(line -> judgments.add(Judgment.violation(Judgment.CRASH, line)));
@@ -422,7 +426,7 @@ public final class TestRun {
         try {
             return transitions == null ? List.of() : transitions.finish(record);
         } catch (IOException e) {
-            fail("the nodes' changes could not be saved: " + e.getMessage());
+            fail("the nodes' state transitions could not be saved: " + e.getMessage());
             return List.of();
         }
     }
@@ -471,7 +475,7 @@ public final class TestRun {
     }
 
     private List<Gate> gates() {
-        // A minimised run tests little on purpose. It only asks whether one failure still occurs.
+        // A shrunk run is small on purpose: it only tests whether one failure still occurs.
         if (workload.isShrunk()) {
             return Gate.ofFinalPhase(record);
         }
@@ -529,9 +533,9 @@ public final class TestRun {
             judgments.add(states.judgment());
         }
         if (parameters.cluster().equals(PROGRAMS)) {
-            // No fault damages a program's disk, so it has no excuse for being stuck.
+            // No fault damages the disks of programs, so a stuck cluster is a violation.
             judgments.add(record.liveness());
-            return; // The lab started these processes itself, so it knows which of them crashed.
+            return; // No need to search the logs: the cluster has reported the crashes.
         }
         try {
             judgments.addAll(NodeLogs.findings(folder.path(), parameters.logFailures()));

@@ -33,8 +33,8 @@ final class TransitionWatch implements AutoCloseable {
     private long newestCommitIndex;
 
     /**
-     * When the last answered request for changes was sent. Changes that are not known yet happened
-     * after this time.
+     * The time at which we asked for the changes that were processed last. Changes that are not
+     * known yet happened after this time.
      */
     private long takenNanos;
 
@@ -43,7 +43,7 @@ final class TransitionWatch implements AutoCloseable {
             CompletableFuture.completedFuture(List.of());
 
     /**
-     * @param utcMillis the wall clock that the nodes use, unless a fault changes theirs
+     * @param utcMillis the wall clock. The nodes' clocks agree with it unless a fault changes them
      */
     TransitionWatch(Inspection nodes, Path runFolder, LongSupplier utcMillis) throws IOException {
         this.nodes = nodes;
@@ -64,7 +64,7 @@ final class TransitionWatch implements AutoCloseable {
         }
     }
 
-    /** Fetches the last changes and the nodes' logs, and returns all broken rules. */
+    /** Fetches the last changes and the nodes' logs, and returns the broken rules. */
     List<Judgment> finish(RunRecord record) throws IOException {
         take(asked.join(), record, record.totalNanos());
         take(nodes.transitions(last, TIMEOUT_MILLIS).join(), record, record.totalNanos());

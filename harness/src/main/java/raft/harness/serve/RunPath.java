@@ -13,9 +13,9 @@ import java.util.List;
 /**
  * Maps the path of a request to a file below the folder of all runs, and never to a file elsewhere.
  *
- * <p>The path is split at its slashes first, and then each part is decoded once. So an encoded
- * slash, backslash or ".." is rejected, and a part that was encoded twice is just an unusual name.
- * Finally, the real path, with all symbolic links followed, must be below the folder.
+ * <p>The path is split at its slashes first, and then each part is decoded once. A decoded part is
+ * rejected if it contains a slash or a backslash, or begins with a dot. Finally, the real path,
+ * with all symbolic links followed, must be below the folder.
  */
 final class RunPath {
     private RunPath() {}
@@ -57,7 +57,7 @@ final class RunPath {
                 break;
             }
             String part = decoded(raw[i]);
-            // Hidden files are indexes and unfinished files. This also rejects "." and "..".
+            // Hidden files are internal to the lab. This also rejects "." and "..".
             if (part == null || part.isEmpty() || part.startsWith(".")) {
                 return null;
             }

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 /**
  * Serves all runs to browsers on this machine.
  *
- * <p>{@code /} is the list of runs, the path of a run is its page, and the path of a file is that
- * file. {@code /api/runs} is the list as JSON.
+ * <p>{@code /} shows the list of runs, and {@code /api/runs} returns it as JSON. Other URLs name
+ * files and folders below the folder of all runs. For a run's folder, the server shows the report.
  *
  * <p>The server listens on the loopback address only, and the Host header must name that address.
  * Without this check, a foreign web page in the same browser could point its own domain at

@@ -29,7 +29,10 @@ public final class Parcel {
     private static final String BEGIN = "-----BEGIN RAFT RESULTS-----";
     private static final Pattern END = Pattern.compile("-----END RAFT RESULTS, STATUS (\\d+)-----");
 
-    /** Log drivers split lines of more than 16 KiB, and short lines make the log larger. */
+    /**
+     * Length of a Base64 line. Long lines keep the log small, but log drivers split lines of more
+     * than 16 KiB.
+     */
     private static final int LINE_LENGTH = 8_000;
 
     private Parcel() {}

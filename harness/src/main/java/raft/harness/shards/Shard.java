@@ -33,7 +33,8 @@ public record Shard(int number, int of) implements Comparable<Shard> {
     public static Shard parse(String text) {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("'" + text + "' is not I/N, for example 1/3");
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a shard number and a total, for example 1/3");
         }
         int number = Integer.parseInt(matcher.group(1));
         int of = Integer.parseInt(matcher.group(2));
@@ -54,8 +55,8 @@ public record Shard(int number, int of) implements Comparable<Shard> {
     }
 
     /**
-     * Returns this shard's part of a list: every n-th element. If the shards stop early, together
-     * they have still covered the start of the list.
+     * Returns this shard's part of a list. The shards take the elements in turn. If the shards stop
+     * early, together they have still covered the start of the list.
      */
     public <T> List<T> part(List<T> all) {
         List<T> mine = new ArrayList<>();

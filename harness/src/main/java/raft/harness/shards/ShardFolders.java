@@ -81,7 +81,7 @@ public final class ShardFolders implements AutoCloseable {
 
     /** Returns what the user should do about shards that are missing or have not finished. */
     public static String words(List<Shard> missing) {
-        return "Shards without all results: "
+        return "Missing or unfinished shards: "
                 + missing.stream().map(Shard::toString).collect(Collectors.joining(", "))
                 + ". Run them with --shard, then merge again.";
     }

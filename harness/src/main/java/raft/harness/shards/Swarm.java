@@ -47,7 +47,7 @@ import java.util.function.Consumer;
  *
  * <p>Each shard is a Swarm service that runs once (a job). Its results come back in its log, as a
  * {@link Parcel}. If a shard's machine or container dies, the shard runs again from the start. Only
- * one log of each shard counts.
+ * the results of one attempt are used.
  */
 public final class Swarm implements AutoCloseable {
     private static final String SOCKET = "/var/run/docker.sock";
@@ -142,7 +142,7 @@ public final class Swarm implements AutoCloseable {
      * @param arguments the arguments of {@code ./raft} for each shard
      * @param logs folder that receives the log of each shard
      * @param stopAfter an exit status after which no further results are needed, or -1
-     * @param progress receives a line if something has changed
+     * @param progress receives a line of text whenever the shards' progress changes
      * @throws IOException if a shard failed several times, or the engine does not answer
      */
     public void run(
@@ -318,7 +318,8 @@ public final class Swarm implements AutoCloseable {
                                     .withType(MountType.BIND)
                                     .withSource(SOCKET)
                                     .withTarget(SOCKET)));
-            // The nodes publish their ports on the machine's own address.
+            // The Raft nodes publish their ports on the machine's own address. The shard needs the
+            // host network to reach them.
             task.withNetworks(List.of(new NetworkAttachmentConfig().withTarget("host")));
         }
         return task.withContainerSpec(container)

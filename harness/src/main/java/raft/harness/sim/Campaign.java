@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * Runs many seeds on several threads. Each run stays on one thread and shares no state with others.
  */
 public final class Campaign {
-    /** The rule that a run reports if the simulator itself threw an exception. */
+    /** Reported as the name of the broken rule if the simulator itself threw an exception. */
     public static final String SIMULATOR_FAILED = "simulator";
 
     private static final long PROGRESS_NANOS = 5_000_000_000L;
@@ -53,9 +53,7 @@ public final class Campaign {
     /** Receives each failure when it is found, one at a time. */
     @FunctionalInterface
     public interface FailureSink {
-        /**
-         * Returns whether to continue with further seeds. The order of the seeds is not defined.
-         */
+        /** Returns whether to continue with further seeds. Failures may arrive in any order. */
         boolean failed(long seed, SimRun.Result result);
     }
 
@@ -63,7 +61,7 @@ public final class Campaign {
      * @param unknownSeeds seeds whose check ended without a verdict
      * @param heapBytes heap in use, without objects created since the last garbage collection; 0 if
      *     the JVM does not report it
-     * @param coverage what all runs together reached; null if no run has ended
+     * @param coverage the situations that occurred in any of the runs; null if no run has ended
      */
     public record Totals(
             long seedCount,
@@ -136,8 +134,8 @@ public final class Campaign {
     /**
      * Runs {@code count} seeds, or as many as fit into the budget.
      *
-     * @param shard selects every n-th seed. If the budget ends early, the shards together have
-     *     still run the lowest seeds, as one machine would have.
+     * @param shard selects every n-th seed. So all shards start with low seeds, as a single machine
+     *     would.
      * @param budget real time after which no further seed starts; zero for no limit
      * @param stopped returns true if no further seed may start
      * @param scenarios maps a seed to its scenario

@@ -29,8 +29,8 @@ import java.util.stream.Stream;
  * The folder of a campaign, which is a search through many seeds.
  *
  * <p>It contains {@code campaign.json} (parameters and results), {@code coverage.json}, {@code
- * failures.jsonl} (each failure is added when it is found) and a minimised scenario for each broken
- * rule.
+ * failures.jsonl} (each failure is added when it is found) and the minimised scenarios of a few
+ * failures.
  */
 public final class CampaignFolder {
     private static final DateTimeFormatter TIME =
@@ -73,7 +73,7 @@ public final class CampaignFolder {
      *
      * @param scenario the seed's cluster and faults, in words
      * @param rule the broken rule
-     * @param digest equal if two runs had the same events
+     * @param digest a hash of the run's events
      * @param repeat the command that repeats the run
      * @param explain the command that explains the failure
      */
@@ -130,8 +130,8 @@ public final class CampaignFolder {
      * a shard ran twice, the result with more seeds counts.
      *
      * @param root the folder of all runs
-     * @throws IllegalArgumentException with a sentence for the user if these are not the shards of
-     *     one search
+     * @throws IllegalArgumentException if the parts belong to different searches; the message is
+     *     meant for the user
      */
     public static Merged merge(Path root, ShardFolders parts) throws IOException {
         Map<Shard, CampaignFolder> largest = new TreeMap<>();

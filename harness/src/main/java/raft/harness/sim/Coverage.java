@@ -16,8 +16,7 @@ import java.util.Map;
  * ({@link Sometimes}) are counted separately.
  *
  * <p>Some cells can never be reached. For example, a leader never receives AppendEntries of its own
- * term. So use the cell counts only to compare sets of faults. To find gaps, use the list of
- * missing situations.
+ * term. So use the cell counts only to compare sets of faults. To find gaps, use {@link #never}.
  */
 public final class Coverage {
     /** How the message's term compares with the receiver's. */
@@ -149,10 +148,7 @@ public final class Coverage {
         return lines;
     }
 
-    /**
-     * Returns the two lines with the counts. A single run misses most situations, so there is no
-     * point in listing them.
-     */
+    /** Returns the two lines with the counts, without the situations that never occurred. */
     public List<String> counts() {
         List<Sometimes> never = never();
         List<String> lines = new ArrayList<>();
@@ -165,7 +161,7 @@ public final class Coverage {
         lines.add(
                 String.format(
                         Locale.ROOT,
-                        "sometimes: %d of %d situations came up",
+                        "rare situations: %d of %d came up",
                         sometimes.length - never.size(),
                         sometimes.length));
         return lines;

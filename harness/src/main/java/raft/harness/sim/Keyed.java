@@ -8,7 +8,9 @@ package raft.harness.sim;
  * it possible to minimise a failing run.
  */
 public final class Keyed {
-    /** The purpose of a random number. The code is part of the key, so never reuse one. */
+    /**
+     * The purpose of a random number. Its code goes into {@link Keyed#key}, so never reuse a code.
+     */
     public enum Purpose {
         NETWORK(1),
         DISK(2),
@@ -39,12 +41,12 @@ public final class Keyed {
 
     private Keyed() {}
 
-    /** Returns 64 random bits. */
+    /** Returns a key: 64 random bits, from which the methods below derive their results. */
     public static long key(long seed, Purpose purpose, long a, long b, long n) {
         return mix(seed ^ mix(purpose.code + (a << 8) + (b << 24) + mix(n)));
     }
 
-    /** Derives one of several random numbers from one key. */
+    /** Derives another key from {@code key}. Each {@code number} gives a different one. */
     public static long part(long key, int number) {
         return mix(key + number);
     }
@@ -59,7 +61,7 @@ public final class Keyed {
         return to <= from ? from : from + (key >>> 1) % (to - from);
     }
 
-    /** Returns true for the given share of keys, in permille. */
+    /** Returns true with a probability of {@code share} / 1000. */
     public static boolean permille(long key, int share) {
         return below(key, 1000) < share;
     }

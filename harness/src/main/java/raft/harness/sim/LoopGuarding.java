@@ -15,8 +15,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Inserts a call of the loop guard before every backward jump of a class, so that an endless loop
- * in a buggy node is detected.
+ * Inserts a call of {@code LoopGuard.tick} before every backward jump of a class, so that an
+ * endless loop in a buggy node is detected.
  */
 final class LoopGuarding {
     private static final ClassDesc GUARD = ClassDesc.of("raft.harness.sim.world.LoopGuard");

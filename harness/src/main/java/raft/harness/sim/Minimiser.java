@@ -31,8 +31,8 @@ public final class Minimiser {
 
     /**
      * @param failure the failure to keep: the minimised run must break the same rule. If the rule
-     *     broke during the run, it must still break there. Time travel cannot reach the liveness
-     *     check that follows the run.
+     *     broke before the final liveness check, it must still break before that check, because a
+     *     user who steps through the run in the shell cannot reach the check.
      * @param seconds maximum real time to spend
      * @param progress receives each smaller scenario that still fails
      */
@@ -65,7 +65,7 @@ public final class Minimiser {
         Scenario small = shorterRun(cutBehind(scripted(scenario)));
         small = attempt(small, small.with(small.options().calm()));
         for (UnaryOperator<SimOptions> calming : SimOptions.calmings()) {
-            // Each step builds on the disturbances that were already removed.
+            // A disturbance that an earlier step removed stays removed.
             small = attempt(small, small.with(calming.apply(small.options())));
         }
         small = fewerKeysAndProcesses(small);
@@ -149,7 +149,7 @@ public final class Minimiser {
     }
 
     /**
-     * Removes whole keys and whole processes first, which is faster than removing single
+     * Removes all operations of a key or of a client at once. This is faster than removing single
      * operations.
      */
     private Scenario fewerKeysAndProcesses(Scenario now) {

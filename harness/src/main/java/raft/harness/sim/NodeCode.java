@@ -34,7 +34,8 @@ import javax.tools.ToolProvider;
  * source edit that is compiled in memory.
  *
  * <p>Each variant has its own class loader. That loader also loads the simulator's {@code world}
- * package again, because it uses the node's classes. The correct node's classes are not affected.
+ * package again, because that package uses the node's classes. The correct node's classes are not
+ * affected.
  */
 public final class NodeCode {
     private static final String WORLD_PACKAGE = "raft.harness.sim.world.";
@@ -118,8 +119,8 @@ public final class NodeCode {
     }
 
     /**
-     * Returns whether the simulator uses the planted bug's class. Ask after the first run, because
-     * classes are loaded when they are used.
+     * Returns false if the simulator has not loaded the planted bug's class; true if it has, or if
+     * there is no bug. Ask after the first run, because classes are loaded when they are used.
      */
     boolean isSimulated() {
         return plant == null || plant.isLoaded.getAsBoolean();

@@ -42,8 +42,7 @@ public final class NodeLogFiles implements SimulatedCluster.NodeLog {
     private final MessageLog messages;
 
     /**
-     * False after a failed write; later writes are skipped. The history's writer reports a full
-     * disk.
+     * False after a failed write; later writes are skipped. This class does not report the error.
      */
     private boolean writable = true;
 

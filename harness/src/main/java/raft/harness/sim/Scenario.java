@@ -136,8 +136,7 @@ public record Scenario(
     public record Step(long nanos, long process, String f, Value key, Value value) {}
 
     /**
-     * Returns the scenario of a seed in a campaign. Options, fault plan and workload are picked
-     * from the seed.
+     * Returns a random scenario. The seed determines the options, the fault plan and the workload.
      */
     public static Scenario ofSeed(long seed, long runMillis) {
         return ofSeed(seed, runMillis, workload(seed));
@@ -176,8 +175,8 @@ public record Scenario(
 
     /**
      * Returns the fault plan of a seed. A quarter of the seeds get a plan like that of a run on
-     * containers. The others get many short faults that overlap freely, which changes leaders far
-     * more often, and now and then a {@link Recipe}.
+     * containers. The others get many short faults that overlap freely, so leaders change far more
+     * often. These plans sometimes include a {@link Recipe}.
      */
     private static FaultPlan plan(long seed, SimOptions options, long runMillis) {
         List<String> members = members(options);

@@ -49,7 +49,8 @@ public final class ScenarioFile {
             @Nullable List<Step> script) {}
 
     /**
-     * An operation of the script. Its key and value are null, a number, text, a boolean or a list.
+     * An operation of {@link Scenario#script}. Its key and value are each null, an integer, a
+     * string, a boolean or a list.
      */
     record Step(long nanos, long process, String f, @Nullable Object key, @Nullable Object value) {}
 
@@ -164,7 +165,11 @@ public final class ScenarioFile {
                 values.forEach(each -> all.add(value(each)));
                 yield new Value.Seq(all);
             }
-            default -> throw new IllegalArgumentException("neither a key nor a value: " + plain);
+            default ->
+                    throw new IllegalArgumentException(
+                            "a key or value must be null, an integer, a string, a boolean or a"
+                                    + " list, not "
+                                    + plain);
         };
     }
 }

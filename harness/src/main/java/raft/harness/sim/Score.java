@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 /**
  * Measures the detection score: how many planted bugs the simulator finds.
  *
- * <p>Each planted bug runs with one seed after another until something detects it. Benign edits,
- * which keep the node correct, also run with many seeds; a report about one is a false alarm.
- * "Edit" means a planted bug or a benign edit.
+ * <p>Each planted bug runs with one seed after another until it is detected or the seeds or the
+ * time run out. Benign edits, which keep the node correct, also run with many seeds; a report about
+ * one is a false alarm. "Edit" means a planted bug or a benign edit.
  */
 public final class Score {
     private static final long RUN_MILLIS = 60_000;
@@ -78,9 +78,10 @@ public final class Score {
      * @param seedsMax maximum number of seeds for each bug; benign edits get a quarter of it, but
      *     at least 20
      * @param secondsMax maximum processor time for each edit
-     * @param minimiseSeconds real time to minimise the failing run of each edit, 0 to skip this
-     * @param budgetSeconds real time after which no further edit is started, except for the first
-     *     one; 0 for no limit
+     * @param minimiseSeconds maximum real time for minimising the failing run of each edit; 0 to
+     *     skip this
+     * @param budgetSeconds real time after which no more edits are started; 0 for no limit. The
+     *     first edit always runs
      * @param progress receives each result when it is ready
      * @return a result for each edit that was started
      */
@@ -142,7 +143,8 @@ public final class Score {
     }
 
     /**
-     * @param rightWaits how long clients and operators wait for the correct node, by seed
+     * @param rightWaits for each seed, how long clients and operators waited in the run with the
+     *     correct node
      */
     private static Line score(
             PlantedBug bug,
@@ -158,7 +160,8 @@ public final class Score {
         } catch (IOException e) {
             // Keep only the first line of the compiler's output.
             String why = String.valueOf(e.getMessage());
-            return notTried(bug, "refused: " + why.lines().findFirst().orElse(why));
+            return notTried(
+                    bug, "cannot build the edited node: " + why.lines().findFirst().orElse(why));
         }
         int most = bug.isBenign() ? Math.max(20, seedsMax / 4) : seedsMax;
         double simulated = 0;

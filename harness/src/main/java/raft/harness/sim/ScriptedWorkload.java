@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Runs operations from a list, so that the minimiser can remove some of them.
+ * Runs operations from a list, so that {@link Minimiser} can remove some of them.
  *
  * <p>Operations start in order, each at its time. If an operation's process is busy, all later
  * operations wait too. If a process is replaced after an unknown outcome, its successor runs the
@@ -21,7 +21,7 @@ import java.util.Set;
 final class ScriptedWorkload implements Workload {
     private static final Value NO_VERSION = Value.of(Value.NIL, Value.NIL);
 
-    /** The original workload. It defines the model, whether clients retry, and the final phase. */
+    /** The original workload. It defines the model and whether clients retry. */
     private final Workload original;
 
     private final List<Scenario.Step> script;

@@ -71,7 +71,10 @@ public final class SelfCheck {
         return difference.isEmpty() ? "" : "in another JVM: " + difference;
     }
 
-    /** Prints one event per line for the first JVM: its digest and its description. */
+    /**
+     * Runs the scenario and prints one line per event, with its digest and its description. The
+     * first JVM reads this output.
+     */
     public static void printDigests(Scenario scenario, NodeCode code, PrintWriter out) {
         for (Seen seen : events(scenario, code)) {
             out.println(Long.toHexString(seen.digest) + " " + seen.what.replace('\n', ' '));

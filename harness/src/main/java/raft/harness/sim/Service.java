@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Compares an edited node with the correct one: how long do clients and operators wait under the
- * same faults? This finds bugs that break no rule but make the service poor, for example repeated
- * split votes or a transfer of leadership that never succeeds.
+ * Compares a node that has a planted bug (the edited node) with the correct one: how long do
+ * clients and operators wait under the same faults? This finds bugs that break no rule but make the
+ * service poor, for example repeated split votes or a transfer of leadership that never succeeds.
  *
- * <p>One run says little, because a small difference changes everything that follows. So this
- * compares all faults of one kind, from many runs, with the Mann-Whitney U test.
+ * <p>One run says little, because a small difference changes everything that follows. So this class
+ * collects the waits for each kind of fault over many runs, and compares the two nodes with the
+ * Mann-Whitney U test.
  */
 final class Service {
     /** Minimum number of faults of one kind for a meaningful comparison. */
@@ -26,7 +27,10 @@ final class Service {
     /** Required z-score. Chance alone exceeds it once in 3 million comparisons. */
     private static final double CERTAIN = 5;
 
-    /** Required effect size: the share of pairs in which the edited node has the longer wait. */
+    /**
+     * Required effect size: the probability that a random wait with the edited node is longer than
+     * a random wait with the correct node.
+     */
     private static final double CLEAR = 0.65;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -111,7 +115,10 @@ final class Service {
         return worst;
     }
 
-    /** Returns the share of pairs in which the first wait is longer. A tie counts half. */
+    /**
+     * Pairs each of {@code these} with each of {@code others}, and returns the share of pairs in
+     * which the first wait is longer. A tie counts half.
+     */
     private static double longerShare(long[] these, long[] others) {
         double count = 0;
         for (long one : these) {

@@ -53,8 +53,8 @@ public record SimOptions(
      * @param slowPermille share of slow fsyncs
      * @param slowMaxNanos maximum duration of a slow fsync
      * @param powerLossPercent share of kills that also lose unsynced data
-     * @param rotPercent share of restarts after which one bit of an old, synced record is flipped,
-     *     as long as a majority of the logs stays intact
+     * @param rotPercent share of restarts at which one bit of an old, synced record is flipped, as
+     *     long as a majority of the logs stays intact
      * @param segmentBytes size of the log's segments
      */
     public record Disk(
@@ -83,7 +83,8 @@ public record SimOptions(
      *     transfers, elections, snapshots); 0 for none
      * @param bulkNanos mean time between two entries that are larger than a segment of the log; 0
      *     for none
-     * @param loneNanos mean time between two requests of {@code LoneClient}; 0 for none
+     * @param loneNanos mean time between two requests of {@code LoneClient}, which sends requests
+     *     that no workload sends; 0 for none
      * @param sessionCountMax number of client sessions that the store keeps
      * @param snapshotLogBytes as in the node's configuration
      * @param chunkBytes as in the node's configuration
@@ -104,8 +105,8 @@ public record SimOptions(
                 new Upkeep(0, 0, 0, 0, KeyValueStore.SESSION_COUNT_MAX, 64L << 20, 1 << 20, -1);
 
         /**
-         * Returns these options without operators, large entries and the lone client. Snapshots and
-         * leases stay as they are.
+         * Returns these options without operators, large entries and {@code LoneClient}. Snapshots
+         * and leases stay as they are.
          */
         Upkeep unattended() {
             return new Upkeep(
@@ -142,7 +143,8 @@ public record SimOptions(
      * Picks from the seed which disturbances (such as lost messages or slow fsyncs) are on, and how
      * strong they are.
      *
-     * <p>Many slight disturbances find different bugs than a single severe one.
+     * <p>Both vary from run to run, because some bugs need many slight disturbances and others need
+     * a single severe one.
      */
     public static SimOptions swarm(long seed) {
         Draw draw = new Draw(seed);
@@ -289,7 +291,7 @@ public record SimOptions(
         return nodeCount
                 + " nodes, election timeout "
                 + electionTimeoutNanos / MILLI
-                + " ms; network up to "
+                + " ms; message delay up to "
                 + network.maxNanos / MICRO
                 + " us, slow "
                 + network.slowPermille
@@ -297,7 +299,7 @@ public record SimOptions(
                 + network.slowMaxNanos / MILLI
                 + " ms, loss "
                 + network.lossPermille
-                + "/1000, twice "
+                + "/1000, duplicates "
                 + network.duplicatePermille
                 + "/1000; fsync up to "
                 + disk.fsyncMaxNanos / MILLI
@@ -307,23 +309,23 @@ public record SimOptions(
                 + disk.slowMaxNanos / MILLI
                 + " ms, power loss "
                 + disk.powerLossPercent
-                + " %, rot "
+                + " %, bit rot "
                 + disk.rotPercent
                 + " %; hiccups "
                 + process.hiccupPermille
                 + "/1000 up to "
                 + process.hiccupMaxNanos / MILLI
-                + " ms, drift "
+                + " ms, clock drift "
                 + process.driftPpmMax
                 + " ppm; "
                 + upkeep.spareCount
-                + " spare nodes, operators every "
+                + " spare nodes, operator actions every "
                 + upkeep.pauseNanos / MILLI
                 + " ms, large entries every "
                 + upkeep.bulkNanos / MILLI
                 + " ms, lone client every "
                 + upkeep.loneNanos / MILLI
-                + " ms, up to "
+                + " ms (0 = never), up to "
                 + upkeep.sessionCountMax
                 + " sessions, snapshots every "
                 + upkeep.snapshotLogBytes
@@ -377,7 +379,10 @@ public record SimOptions(
                 upkeep);
     }
 
-    /** Returns these options without disturbances and without operators. */
+    /**
+     * Returns these options with a fast, reliable network, disk and process, and with {@link
+     * Upkeep#NONE}. Kills may still lose unsynced data.
+     */
     public SimOptions calm() {
         return with(calmNetwork(), calmDisk(), calmProcess(), Upkeep.NONE);
     }
@@ -430,8 +435,8 @@ public record SimOptions(
     }
 
     /**
-     * Random numbers in a fixed order. Picking one more at the end does not change the earlier
-     * ones.
+     * A seed's sequence of random numbers. Draw the numbers for a new option last, so that the
+     * other options keep their values.
      */
     private static final class Draw {
         private final long seed;

@@ -21,8 +21,9 @@ import java.util.List;
 /**
  * One simulated run in memory, from scenario to verdict.
  *
- * <p>First, the workload runs with faults, and all rules are checked after every event. Then the
- * cluster must show liveness. Finally, the checker judges the history.
+ * <p>First, the workload runs with faults, and Raft's safety rules are checked after every event.
+ * Then a liveness check tests whether the cluster works again without faults. Finally, the checker
+ * judges the history.
  */
 public final class SimRun {
     private static final Budget BUDGET = new Budget(Duration.ofSeconds(10), 256L << 20);
@@ -32,14 +33,13 @@ public final class SimRun {
     /**
      * The result of a run.
      *
-     * @param judgment the verdict; only the first problem is named
+     * @param judgment the verdict; it names only one problem, even if there were several
      * @param digest fingerprint of all events
      * @param simulatedNanos duration of the run in virtual time
      * @param history what the clients saw
-     * @param coverage the situations that the run reached; null if the run failed to start or was
-     *     aborted
+     * @param coverage the situations that the run reached; null if the simulator itself failed
      * @param faults what the planned faults did
-     * @param afterRun whether a safety rule broke only in the liveness phase after the run
+     * @param afterRun whether a safety rule broke only during the final liveness check
      */
     public record Result(
             Judgment judgment,
@@ -91,7 +91,7 @@ public final class SimRun {
             return judge(scenario, cluster, events, record, brokenAfterwards);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("a simulated run never waits", e);
+            throw new IllegalStateException("the simulated run was interrupted", e);
         }
     }
 

@@ -18,7 +18,8 @@ public interface SimulatedCluster extends Cluster, SelfChecking {
     }
 
     /**
-     * Receives what the nodes log, change and send. This costs time, so it is off by default.
+     * Receives the nodes' log lines, state changes and messages. This costs time, so it is off by
+     * default.
      *
      * <p>All times are on the run's clock, whatever the node's own clock shows.
      */
@@ -58,22 +59,24 @@ public interface SimulatedCluster extends Cluster, SelfChecking {
 
     /**
      * Reports everything from now on to {@code log}, beginning with the lines that the nodes logged
-     * at startup. Closing the cluster also closes {@code log}.
+     * at startup. Closing the cluster also closes {@code log}. A cluster of programs ignores this
+     * call.
      */
     void nodeLog(NodeLog log);
 
     /**
-     * Returns the situations that the run has reached so far. This is the cluster's own object, not
-     * a copy.
+     * Returns which situations have occurred in the run so far. This is the cluster's own object,
+     * not a copy.
      */
     Coverage coverage();
 
     /**
-     * Heals all faults after the workload and checks liveness.
+     * Checks liveness after the workload.
      *
-     * <p>A cluster of our nodes must elect a leader, reach the same state on all nodes, serve
-     * clients, and keep its term. Then a random minority is killed, and the remaining nodes must
-     * agree and serve clients again. Each failure is added to {@link #brokenRules}.
+     * <p>A cluster of our nodes first heals all faults. It must then elect a leader, reach the same
+     * state on all nodes, serve clients, and keep its term. Then a random minority is killed, and
+     * the remaining nodes must agree and serve clients again. Each failure is added to {@link
+     * #brokenRules}.
      */
     void demandLiveness() throws InterruptedException;
 }

@@ -29,7 +29,7 @@ public final class SimulatedFaults {
             case FaultAction.Clock ignored -> "";
             case FaultAction.Disk ignored -> "";
             case FaultAction.CpuQuota ignored ->
-                    "simulated nodes share no processor; use a pause or a slow disk instead";
+                    "simulated nodes have no CPU to limit; use a pause or a slow disk instead";
             case FaultAction.MemoryLimit ignored ->
                     "simulated nodes share the memory of one process";
             case FaultAction.Membership ignored -> "";

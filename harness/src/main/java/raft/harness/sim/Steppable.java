@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * A simulated cluster that can be inspected and changed between two events. Time travel is built on
- * it. The same calls between the same events always give the same run.
+ * it. It is deterministic: if the same calls are made at the same points, the run is the same.
  */
 public interface Steppable extends SimulatedCluster {
     /** Kinds of events. The kind determines how a user can change a pending one. */
@@ -29,8 +29,8 @@ public interface Steppable extends SimulatedCluster {
      * @param timeNanos when it happens, in virtual time
      * @param node where it happens; null if it does not concern a single node
      * @param from the sender if this is a message, otherwise null
-     * @param cause number of the event that caused it; 0 if the cause came from outside the
-     *     simulation
+     * @param cause position in the run (not the sequence) of the event that caused it; 0 if the
+     *     cause came from outside the simulation
      * @param what description in words
      */
     record Occurrence(
@@ -82,7 +82,8 @@ public interface Steppable extends SimulatedCluster {
     long nextNanos();
 
     /**
-     * Runs exactly one event, if one is due by {@code deadlineNanos} and all rules hold.
+     * Runs exactly one event, if one is due by {@code deadlineNanos} and the run has had no
+     * violation.
      *
      * @return the event, or null if none happened; the clock does not move in that case
      */
@@ -132,7 +133,7 @@ public interface Steppable extends SimulatedCluster {
     boolean delay(long sequence, long nanos);
 
     /**
-     * Makes a pending fsync fail. The node stops, as it must, and unsynced data is lost.
+     * Makes a pending fsync fail. The node stops, and its unsynced data is lost.
      *
      * @param faultId id of the fault that keeps the node down until it is healed
      */

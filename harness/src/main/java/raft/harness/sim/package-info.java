@@ -1,9 +1,9 @@
 /**
  * Starts, repeats, judges and minimises simulated runs.
  *
- * <p>This package must not use the node's classes. Each run loads its own copy of them, either
- * correct or with a planted bug, through {@link raft.harness.sim.NodeCode}. Only the package {@code
- * world} uses these classes, and it is loaded together with them. Start reading at {@link
+ * <p>A run loads the node's classes through {@link raft.harness.sim.NodeCode}, either unchanged or
+ * with a planted bug. So this package must not call those classes directly. The package {@code
+ * world} may call them, because {@code NodeCode} loads that package too. Start reading at {@link
  * raft.harness.sim.Scenario}, then {@link raft.harness.sim.SimRun}.
  */
 @NullMarked

@@ -9,9 +9,9 @@ import java.util.SortedMap;
 /**
  * Nodes whose containers are created by an external tool, such as Docker Compose.
  *
- * <p>The harness first creates one container per node that owns the node's network. All network
- * faults are injected there. The tool then starts the nodes' own containers, which join these
- * networks.
+ * <p>The harness first creates one container for each node. That container owns the node's network,
+ * and all network faults are injected there. The tool then starts the nodes' own containers, which
+ * join these networks.
  */
 public interface Deployment {
     /**
@@ -21,7 +21,7 @@ public interface Deployment {
      * @param hostname the node's host name
      * @param aliases names under which other nodes find this one
      * @param extraHosts more entries for /etc/hosts, in the form NAME:ADDRESS
-     * @param dns addresses of name servers; empty for those of the engine
+     * @param dns addresses of name servers; empty for those of the Docker engine
      * @param sysctls kernel parameters of the network
      */
     record Host(

@@ -13,13 +13,14 @@ public sealed interface ImageSource {
 
     /**
      * An image that is built from a folder, unless the engine already has that image. Its {@code
-     * Dockerfile} must begin with {@code ARG BASE} and {@code FROM ${BASE}} (Debian's essential
-     * packages), or with {@code ARG JAVA} and {@code FROM ${JAVA}} (the same with a Java runtime).
+     * Dockerfile} must begin with {@code ARG BASE} and {@code FROM ${BASE}}, or with {@code ARG
+     * JAVA} and {@code FROM ${JAVA}}. BASE is an image with Debian's essential packages. JAVA also
+     * has a Java runtime.
      *
-     * <p>If the folder has a program {@code prepare}, it runs first, on this machine. Its argument
-     * is an empty folder, where it puts the files that the Dockerfile copies, so no container needs
-     * network access. The first line of its output must name the software and version that it used.
-     * If it fails, the last line of its standard error must say why.
+     * <p>If the folder has a program {@code prepare}, that program runs on this machine before the
+     * build. Its argument is an empty folder, where it puts the files that the Dockerfile copies,
+     * so no container needs network access. The first line of its output must name the software and
+     * version that it used. If it fails, the last line of its standard error must say why.
      *
      * @param tag the image's name without a version, for example "raftlab/etcd"
      * @param environment environment variables for {@code prepare}, for example the version to

@@ -51,8 +51,8 @@ public interface SystemUnderTest {
     }
 
     /**
-     * Version that runs, for example "3.5.16", or "" if unknown. The harness asks after the nodes
-     * have answered, so this method can return the version that they reported.
+     * Version that runs, for example "3.5.16", or "" if unknown. The harness calls this method only
+     * after the nodes have answered, so it can return the version that they reported.
      */
     default String version() {
         return "";
@@ -86,15 +86,16 @@ public interface SystemUnderTest {
      *
      * @param nodes each node's name and the address of its {@link Placement#CLIENT_PORT}
      * @param nowNanos the run's monotonic clock; any thread may call it
-     * @param sink receives the completions; any thread may call it; it neither blocks nor throws
+     * @param sink receives the result of each client operation; any thread may call it; it neither
+     *     blocks nor throws
      */
     SystemClients clients(
             Map<String, InetSocketAddress> nodes, LongSupplier nowNanos, Consumer<Completion> sink);
 
     /**
      * Asks one node for its status. The node must answer for itself, without asking others, because
-     * the harness wants to know what this node believes. If the answer fails or is late, the node
-     * counts as unreachable.
+     * the harness wants to know what this node believes. If the request fails or times out, the
+     * node counts as unreachable.
      *
      * @param address address of its {@link Placement#STATUS_PORT}
      * @param timeoutMillis time after which the answer is ignored

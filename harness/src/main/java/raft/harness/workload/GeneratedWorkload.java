@@ -29,8 +29,8 @@ final class GeneratedWorkload implements Workload {
 
     /**
      * @param finalOperations called once, when the final phase begins
-     * @param finalContinuation receives each success of the final phase and returns the operations
-     *     that must follow
+     * @param finalContinuation receives each successful operation of the final phase and returns
+     *     the operations that must follow
      */
     GeneratedWorkload(
             Kind kind,

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * A source of operations, combined by {@link Generators}. It reads no clock, so the same calls
- * always give the same operations. Each {@link Step.Do} is returned only once, so the caller must
- * run its operation.
+ * A source of operations. {@link Generators} combines such sources. A generator reads no clock, so
+ * the same calls always give the same operations. Each {@link Step.Do} is returned only once, so
+ * the caller must run its operation.
  */
 public interface Generator {
     /** Returns what to do now. */
     Step next(Context context);
 
-    /** Reports the completion of an operation, which may come from another generator. */
+    /** Called when an operation completes, even if another generator created it. */
     default void completed(HistoryEvent completion) {}
 
     /**

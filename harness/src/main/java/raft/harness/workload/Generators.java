@@ -33,7 +33,7 @@ public final class Generators {
         @Nullable Operation forProcess(long process);
     }
 
-    /** Returns endless operations. Each is run by a random free process. */
+    /** Returns an endless sequence of operations. Each is run by a random free process. */
     public static Generator operations(SplittableRandom random, Draw draw) {
         return context -> {
             List<Long> left = new ArrayList<>(context.freeProcesses());
@@ -48,7 +48,7 @@ public final class Generators {
         };
     }
 
-    /** Spaces the starts by a random time between 0 and 2 × {@code meanNanos}. */
+    /** Separates the starts of operations by a random time between 0 and 2 × {@code meanNanos}. */
     public static Generator stagger(long meanNanos, SplittableRandom random, Generator generator) {
         return new Generator() {
             private long nextStartNanos;
@@ -77,8 +77,8 @@ public final class Generators {
 
     /**
      * Reserves the first {@code threadCount} threads for {@code reserved}; all others run {@code
-     * rest}. The generator that is called first is chosen at random, in proportion to the free
-     * processes on each side, so neither starves.
+     * rest}. The generator that is called first is chosen at random, in proportion to its number of
+     * free processes, so neither generator starves.
      */
     public static Generator reserve(
             int threadCount, SplittableRandom random, Generator reserved, Generator rest) {

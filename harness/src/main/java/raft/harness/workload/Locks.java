@@ -11,7 +11,8 @@ import java.util.SplittableRandom;
 /**
  * Decides which process acquires or releases which lock. A process that holds a lock releases it;
  * any other process tries to acquire one. Some releases are wrong on purpose and must fail. Either
- * a process releases a lock that it does not hold, or the holder uses an earlier token.
+ * a process releases a lock that it does not hold, or the holder uses the token that an earlier
+ * acquire of the lock returned.
  *
  * <p>If an acquire or a release ends without an answer, a client that is gone may hold the lock
  * forever. The lock is then no longer used.

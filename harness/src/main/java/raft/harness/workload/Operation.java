@@ -2,5 +2,5 @@ package raft.harness.workload;
 
 import raft.checker.history.Value;
 
-/** The next operation of a process: the part of an invocation that the workload decides. */
+/** An operation that the workload chose for a client. {@code f} is its name, such as "read". */
 public record Operation(String f, Value key, Value value) {}

@@ -20,9 +20,9 @@ import java.util.SplittableRandom;
  * compare-and-sets expect the value that was last seen at their key. A few expect a random earlier
  * value of any key, so they should nearly always fail.
  *
- * <p>Half of the processes only read. If a leader is cut off, writes to it get no answer, and every
- * writing client bound to it soon hangs. Without the readers, no client would be left to detect
- * stale reads from that leader.
+ * <p>Half of the clients only read. If a leader is cut off, writes to it get no answer, so its
+ * writing clients soon hang. Without the readers, no client would be left to detect stale reads
+ * from that leader.
  */
 public final class RegisterWorkload implements Workload {
     /**

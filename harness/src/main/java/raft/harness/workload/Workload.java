@@ -5,9 +5,9 @@ import raft.checker.history.HistoryEvent;
 import java.util.List;
 
 /**
- * Decides which operations the clients run. It depends only on its seed, the given time, the free
- * processes and the reported completions. The same calls always give the same operations, so it can
- * be tested without waiting. One thread owns it.
+ * Decides which operations the clients run. A workload depends only on its seed and on the
+ * arguments of its methods. The same calls always give the same operations, so it can be tested
+ * without waiting. One thread owns it.
  */
 public interface Workload {
     /** Name on the command line and in the headers of histories. */
@@ -16,7 +16,10 @@ public interface Workload {
     /** Name of the model that checks its histories. */
     String model();
 
-    /** The operations that it uses. Each must succeed at least once for a run to count. */
+    /**
+     * The operations that it uses. Each must succeed at least once, or the run has too little
+     * evidence.
+     */
     List<String> functions();
 
     /**
@@ -36,8 +39,8 @@ public interface Workload {
     List<Operation> finalOperations();
 
     /**
-     * Returns the operations that must follow a success of the final phase, for example to take the
-     * next element of a queue.
+     * Returns the operations that must follow after a final operation has succeeded, for example to
+     * take the next element of a queue.
      */
     default List<Operation> finalContinuation(HistoryEvent completion) {
         return List.of();

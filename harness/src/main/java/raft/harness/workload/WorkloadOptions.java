@@ -5,12 +5,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The options of a workload. In text form they follow its name as {@code NAME=VALUE,…}.
+ * The options of a workload. On the command line, they look like this: {@code
+ * counter:keys=1,hot=80}.
  *
- * @param keys number of active keys, 1 to 1000
- * @param operationsPerKey number of operations after which a key is replaced, 1 to 100,000
- * @param readPercent share of reads in the processes that also write, 0 to 100; the other processes
- *     only read
+ * @param keys number of keys that are in use at the same time (active keys), 1 to 1000
+ * @param operationsPerKey number of operations on a key before a new key replaces it, 1 to 100,000
+ * @param readPercent share of reads among the operations of a client that both reads and writes, 0
+ *     to 100; some other clients only read
  * @param hotPercent share of the operations that always use the first active key, 0 to 100
  * @param burstMillis 0 for a steady load; otherwise clients work for this time at twice the rate,
  *     then rest for the same time
@@ -75,7 +76,7 @@ public record WorkloadOptions(
         throw new IllegalArgumentException(
                 "the workload's option "
                         + name
-                        + " is a number from "
+                        + " must be a number from "
                         + min
                         + " to "
                         + max
@@ -92,7 +93,11 @@ public record WorkloadOptions(
             case "off" -> false;
             default ->
                     throw new IllegalArgumentException(
-                            "the workload's option " + name + " is on or off, not '" + word + "'");
+                            "the workload's option "
+                                    + name
+                                    + " must be on or off, not '"
+                                    + word
+                                    + "'");
         };
     }
 }

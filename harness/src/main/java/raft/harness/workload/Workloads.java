@@ -16,8 +16,8 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /**
- * The built-in workloads, by name. Each one has a model that checks its histories, and ends with a
- * final phase.
+ * The built-in workloads, by name. Each one has a model that checks its histories, and a final
+ * phase: the last operations of a run, such as a read of every key.
  */
 public final class Workloads {
     /**
@@ -217,7 +217,10 @@ public final class Workloads {
                 _ -> List.of());
     }
 
-    /** Enqueues more often than it dequeues, so that the queues hold elements to lose. */
+    /**
+     * Enqueues more often than it dequeues, so that the queues hold elements that a faulty system
+     * could lose.
+     */
     private static Workload queue(Draft draft) {
         // The final phase empties each queue, but stops if an element comes out twice. That already
         // proves a violation, and such a queue may never become empty.
@@ -255,7 +258,8 @@ public final class Workloads {
                 process -> {
                     Value key = draft.keys.draw();
                     Value seen = newest.get(key);
-                    // Only the version that was last seen has a fair chance to match.
+                    // A cas expects the version that was last seen. With any other version, it
+                    // would nearly always fail.
                     return seen instanceof Value.Seq(List<Value> pair)
                                     && draft.random.nextInt(100) < 50
                             ? new Operation(
@@ -345,9 +349,9 @@ public final class Workloads {
         }
 
         /**
-         * Reserves a third of the threads for reads. Threads that write to a leader that was cut
-         * off soon hang. Without readers, no client would be left to detect stale reads from that
-         * leader.
+         * Reserves a third of the threads for reads. When a leader is cut off, every thread that
+         * writes to it blocks. Without readers, no client would be left to detect stale reads from
+         * that leader.
          */
         Generator readersBeside(Draw write, Value readValue) {
             Draw read = process -> new Operation("read", keys.draw(), readValue);

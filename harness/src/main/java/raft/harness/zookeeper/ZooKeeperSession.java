@@ -160,9 +160,9 @@ final class ZooKeeperSession implements BlockingClients.Session {
      * deletes a znode, so a version never repeats.
      *
      * <p>The checker treats a failed comparison as a read, so this read must be linearizable,
-     * whatever the option {@code reads} says. If another client writes between the read and the
-     * write, its value may or may not be the expected one. So the operation is reported as having
-     * no effect, which claims nothing about the value.
+     * regardless of the {@code reads} option. If another client writes between the read and the
+     * write, the new value might still equal the expected one. So the operation is reported as
+     * refused, not as a failed comparison.
      */
     @Override
     public boolean cas(String key, @Nullable String expected, String next) throws Exception {

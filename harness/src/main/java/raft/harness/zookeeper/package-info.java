@@ -1,5 +1,5 @@
 /**
- * Apache ZooKeeper as a system under test. It uses ZooKeeper's own client library, whose calls
+ * Apache ZooKeeper as a system under test. The lab uses ZooKeeper's own client library, whose calls
  * block. Start reading at {@link raft.harness.zookeeper.ZooKeeperSystem}.
  */
 @NullMarked

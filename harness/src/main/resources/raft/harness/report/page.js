@@ -1,5 +1,5 @@
 "use strict";
-/* The list of runs and the reports of nightly runs: filter, trends, copy buttons and theme. */
+/* Script for the list of runs and for nightly reports. It handles the filter, trend charts, copy buttons and theme. */
 (() => {
   const D = JSON.parse(document.getElementById("data").textContent), $ = id => document.getElementById(id);
   const css = name => getComputedStyle(document.documentElement).getPropertyValue(name).trim();

@@ -1,6 +1,6 @@
-# Runs each shard in a pod of its own. If a pod fails, its shard runs again. This file was printed by
+# Runs each shard (one part of the work) in a pod of its own. If a pod fails, its shard runs again. This file was printed by
 #   ./raft @OPTIONS@ --shards @SHARDS@ --on kubernetes --dry-run
-# Start the job, wait for it, and merge the results:
+# Save it as FILE. Then start the job, wait for it, and merge the results:
 #   kubectl apply -f FILE
 #   kubectl wait --for=condition=complete --timeout=24h job/raft-@NAME@
 #   for pod in $(kubectl get pods -l job-name=raft-@NAME@ --field-selector=status.phase=Succeeded -o name); do

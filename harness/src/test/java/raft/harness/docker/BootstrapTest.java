@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs {@code docker/bootstrap} with fake versions of Debian's tools. If the process that asked for
- * the images is killed, the script and its tools must end too.
+ * Runs {@code docker/bootstrap} with fake versions of Debian's tools. If the process that started
+ * the script is killed, the script and its tools must end too.
  */
 final class BootstrapTest {
     private static final long PATIENCE_MILLIS = 60_000;

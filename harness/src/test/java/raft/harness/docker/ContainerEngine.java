@@ -16,7 +16,7 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
-/** Gives tests the Docker engine and the jar of the stand-in node. */
+/** Gives tests the Docker engine and the jar of {@link StandInNode}. */
 final class ContainerEngine {
     private ContainerEngine() {}
 

@@ -170,7 +170,7 @@ final class CutsContainersTest {
         assertThat(cluster.heal(first).status()).isEqualTo(Status.INSTALLED);
     }
 
-    /** Every command of the harness succeeds, but its effect is undone at once. */
+    /** Every command of the harness succeeds, but the test undoes the cut at once. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -198,7 +198,7 @@ final class CutsContainersTest {
                     .as("%s: %s", what, cut.outcome())
                     .isEqualTo(Status.INDETERMINATE);
             assertThat(cut.outcome().evidence())
-                    .contains("expected to be blocked when cut: n1->n2");
+                    .contains("links that should be blocked after the cut: n1->n2");
             assertDelivered(cluster.allLinks());
         } finally {
             shell.check("unset -f iptables", 10_000);

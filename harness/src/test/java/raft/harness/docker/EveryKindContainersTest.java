@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  * Injects each kind of partition, kill, pause and clock fault on five nodes, as a plan would. The
  * effect is checked from the nodes themselves: which datagrams arrive (over IPv4, and over IPv6 if
  * available), which nodes answer, and what their clocks say. {@link FaultCatalogueContainersTest}
- * and {@link RaftRequestsContainersTest} test each action of the other families.
+ * and {@link RaftRequestsContainersTest} test the other faults.
  */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -87,7 +87,7 @@ final class EveryKindContainersTest {
             case FaultAction.Kill(var names) -> assertSilent(names);
             case FaultAction.Stop(var names) -> assertSilent(names);
             case FaultAction.Pause(var names) -> assertSilent(names);
-            // A stand-in uses its number of starts as its term.
+            // A StandInNode reports as its term how often it has started.
             case FaultAction.RollingRestart(var names) ->
                     assertThat(terms())
                             .isEqualTo(

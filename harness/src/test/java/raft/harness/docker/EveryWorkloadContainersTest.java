@@ -30,8 +30,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs each workload on real nodes. They share one cluster, because starting it costs more than a
- * run.
+ * Runs each workload on real nodes. All runs share one cluster, because starting a cluster costs
+ * more than a run.
  */
 @Tag("containers")
 final class EveryWorkloadContainersTest {

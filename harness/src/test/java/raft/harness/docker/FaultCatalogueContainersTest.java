@@ -28,8 +28,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Injects faults of clocks, packets, disks, resources and graceful stops, and checks their effect
- * on the nodes.
+ * Injects clock, packet, disk and resource faults, and stops nodes gracefully. Checks the effect of
+ * each fault on the nodes.
  */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -155,7 +155,10 @@ final class FaultCatalogueContainersTest {
 
     // ---- Packets ----
 
-    /** Repeated, because a proof with too few probes would still pass half of the time. */
+    /**
+     * The proof sends probe packets and must see a loss. With too few probes it could still succeed
+     * by luck, so this test is repeated.
+     */
     @RepeatedTest(5)
     void smallestPacketLossIsProvenOnAllLinks() throws Exception {
         Injected loss =
@@ -193,8 +196,8 @@ final class FaultCatalogueContainersTest {
     }
 
     /**
-     * Injects a packet fault. If this kernel cannot hand packets to programs, this checks that the
-     * fault was skipped, and returns null.
+     * Injects a packet fault. If this kernel cannot queue packets for a user-space program, this
+     * method checks that the fault was skipped, and returns null.
      */
     private @Nullable Injected injectPackets(FaultAction.Packets packets) throws Exception {
         Injected fault = cluster.inject(packets);
@@ -262,8 +265,8 @@ final class FaultCatalogueContainersTest {
         if (late != null) {
             assertThat(late.outcome().evidence()).allMatch(words -> words.contains(" 0 arrived"));
             assertProven(cluster.heal(late));
-            // With this delay, some probes arrive within a second, so missing probes cannot prove
-            // it.
+            // The long delay was proven because no probe arrived within a second. With this shorter
+            // delay some probes do, so the proof must wait for all of them.
             var shorter = new FaultAction.PacketDelay(List.of(new Link("n1", "n2")), 1_400, 700);
             assertProven(cluster.heal(Objects.requireNonNull(injectPackets(shorter))));
         }
@@ -373,7 +376,8 @@ final class FaultCatalogueContainersTest {
         assertProven(flap.outcome());
         Thread.sleep(4_000);
         FaultOutcome healed = assertProven(cluster.heal(flap));
-        assertThat(healed.evidence().getLast()).matches("cut and opened [1-9]\\d* times");
+        assertThat(healed.evidence().getLast())
+                .matches("the links were cut or restored [1-9]\\d* times");
         assertThat(cluster.delivered(cluster.allLinks())).isEqualTo(cluster.allLinks());
     }
 

@@ -16,7 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks that docs/faults.md lists every kind of fault once, in its family, with an existing test.
+ * Checks that docs/faults.md lists every kind of fault once, under the heading of its family. Each
+ * row must name a test that exists.
  */
 final class FaultsDocumentTest {
     private static final Pattern ROW =

@@ -38,7 +38,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** No matter how a run ends, nothing may stay in the engine, and its folder must have all logs. */
+/**
+ * No matter how a run ends, nothing may stay in the Docker engine, and the run's folder must have
+ * all logs.
+ */
 @Tag("containers")
 final class LeavingsContainersTest {
     @TempDir private Path folder;
@@ -144,7 +147,7 @@ final class LeavingsContainersTest {
             assertThat(cluster.observe()).allMatch(NodeStatus::reachable);
             assertThat(objectsOf(run)).hasSize(2 * 4 + 1);
 
-            // The run's folder must have the complete log of every node, in order.
+            // Restart n2. Its saved log must then show both starts, in order.
             Injected kill = cluster.inject(new Kill(List.of("n2")));
             cluster.heal(kill);
         }
@@ -226,7 +229,7 @@ final class LeavingsContainersTest {
         assertThat(objectsOf(options.runId())).isEmpty();
     }
 
-    /** Copies the image definitions and puts a mistake into the node's. */
+    /** Builds from a copy of the Dockerfiles in which node.Dockerfile has a mistake. */
     @Test
     void imageThatCannotBeBuiltIsNamedWithTheReason() throws Exception {
         Path project = ProjectFolder.find();

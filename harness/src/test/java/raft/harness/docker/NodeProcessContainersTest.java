@@ -56,7 +56,7 @@ final class NodeProcessContainersTest {
         assertThat(outcome.status()).as("%s", outcome).isEqualTo(Status.INSTALLED);
     }
 
-    /** A stand-in's term is its number of starts, which it counts on its volume. */
+    /** A {@link StandInNode} counts its starts on its volume and reports the count as its term. */
     private Map<String, Long> starts() throws InterruptedException {
         Map<String, Long> starts = new TreeMap<>();
         cluster.observe().forEach(status -> starts.put(status.node(), status.term()));
@@ -94,7 +94,8 @@ final class NodeProcessContainersTest {
     }
 
     /**
-     * The partition's rules are in the pod's other container, so they also apply to a dead node.
+     * The firewall rules are in the pod's network container, which keeps running while the node is
+     * dead.
      */
     @Test
     void partitionCanBeginAndEndWhileTheNodeIsDead() throws Exception {
@@ -132,7 +133,7 @@ final class NodeProcessContainersTest {
         long begin = System.nanoTime();
         List<NodeStatus> seen = cluster.observe();
         long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-        // This normally takes a second. A request that hangs would never end.
+        // This normally takes a second. Without a timeout, it would never end.
         assertThat(tookMillis).isLessThan(15_000);
         assertThat(seen).extracting(NodeStatus::node).containsExactly("n1", "n2", "n3");
         assertThat(seen).extracting(NodeStatus::reachable).containsExactly(false, false, true);
@@ -165,7 +166,10 @@ final class NodeProcessContainersTest {
         assertThat(cluster.observe().get(2).reachable()).isTrue();
     }
 
-    /** Neither an earlier kill nor the skipped one may hide the crash. */
+    /**
+     * The node's exit must be reported as a crash, although the test kills the node before and
+     * tries to kill it afterwards.
+     */
     @Test
     void killOfANodeThatEndedByItselfIsSkipped() throws Exception {
         assertProven(cluster.heal(cluster.inject(new Kill(List.of("n2")))));

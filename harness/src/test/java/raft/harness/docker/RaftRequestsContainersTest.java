@@ -133,10 +133,10 @@ final class RaftRequestsContainersTest {
         Injected shrunk = cluster.inject(new FaultAction.RemoveVoter(follower));
         assertProven(shrunk.outcome());
         assertThat(voters()).hasSize(2).doesNotContain(follower);
-        // With two voters, none can be removed without losing the quorum.
+        // With two voters, none may be removed.
         Injected second = cluster.inject(new FaultAction.RemoveVoter(follower()));
         assertThat(second.outcome().status()).isEqualTo(Status.SKIPPED);
-        assertThat(second.outcome().evidence().getFirst()).contains("losing the quorum");
+        assertThat(second.outcome().evidence().getFirst()).contains("two voters must stay");
         assertProven(cluster.heal(shrunk));
         assertThat(status(follower).voters()).contains(follower);
     }
@@ -170,8 +170,8 @@ final class RaftRequestsContainersTest {
     @Test
     void replacedMemberStartsEmptyAndCatchesUp() throws Exception {
         NodeStatus before = status(follower());
-        // A marker file shows the wipe, because the node's log may be back already. If a removed
-        // node asks for votes, the leader sends it the log.
+        // Detect the wipe by a marker file that disappears. The log may not stay empty: if a
+        // removed node asks for votes, the leader sends it the log.
         PodShell files = cluster.cluster().pod(before.node()).shell();
         String old = Disks.FILES + "/old-file";
         files.check("touch " + old, COMMAND_MILLIS);

@@ -35,7 +35,7 @@ final class SmallVolumeContainersTest {
             assertThat(outcome.evidence().getFirst())
                     .contains("n1 has 0 kB left on its volume")
                     .contains("No space left on device");
-            // The stand-in exits when a write fails.
+            // The program that stands in for the node exits when a write fails.
             long deadline = System.nanoTime() + 20_000_000_000L;
             while (cluster.observe().getFirst().reachable() && System.nanoTime() < deadline) {
                 Thread.sleep(100);
@@ -50,7 +50,8 @@ final class SmallVolumeContainersTest {
             nodes.healAll();
             assertThat(nodes.crashes()).isEmpty();
 
-            // The new process never saw the full disk, so that fault cannot explain its end.
+            // Healing restarted the node. The new process never saw the full disk, so its death
+            // must count as a crash.
             try (Engine engine = ContainerEngine.require()) {
                 engine.commands().killContainerCmd(nodes.pod("n1").nodeContainer()).exec();
             }

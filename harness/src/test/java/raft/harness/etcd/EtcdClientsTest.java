@@ -31,7 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Tests how an operation ends for each answer of etcd's gateway, or without one. */
+/** Tests how an operation ends for each answer of etcd's gateway, and when no answer comes. */
 final class EtcdClientsTest {
     private static final long SECOND = 1_000_000_000;
 

@@ -60,7 +60,10 @@ final class FaultPlanTest {
         }
     }
 
-    /** A paused process cannot shut down after SIGTERM, so the restart could not be proven. */
+    /**
+     * A paused process cannot shut down after SIGTERM, so an overlap would prevent the proof of the
+     * stop.
+     */
     @Test
     void pausesAndGracefulStopsDoNotOverlap() {
         int overlaps = 0;

@@ -157,7 +157,7 @@ class RaftRulesTest {
         rules.leads("n3", 4, 1, index -> index == 1 ? 1 : -1);
 
         assertBroken(
-                "n2 committed an entry of term 2 at index 2, but n1 one of term 1",
+                "n2 committed an entry of term 2 at index 2, but n1 committed one of term 1",
                 "n2 and n1 have the same entry at index 3, but different ones before it",
                 "n3 leads term 4 without the entry at index 2, which n1 had committed");
     }

@@ -15,7 +15,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A night that was merged from shards equals the same night on one machine. */
+/**
+ * Merging the shards of a nightly run (a night) must give the same results as running the whole
+ * night on one machine.
+ */
 final class NightMergeTest {
     private static final List<Cell> MATRIX =
             Cell.matrix(
@@ -62,7 +65,7 @@ final class NightMergeTest {
                 0);
     }
 
-    /** Runs a night or a shard of it, and stops after some tests. */
+    /** Runs a night or a shard of it, and stops after {@code testsMax} tests. */
     private NightSummary run(String root, NightOptions options, int testsMax) throws Exception {
         int[] ended = {0};
         return Night.run(
@@ -140,9 +143,9 @@ final class NightMergeTest {
         run("machine2", options(new Shard(2, 3), "commit 1"), 2);
         NightSummary merged = merge("machine1", "machine2");
         assertThat(merged.missing()).containsExactly(new Shard(2, 3), new Shard(3, 3));
-        assertThat(merged.advice()).startsWith("Shards without all results: 2/3, 3/3.");
+        assertThat(merged.advice()).startsWith("Missing or unfinished shards: 2/3, 3/3.");
         assertThat(merged.exitStatus()).isEqualTo(2);
-        assertThat(file("merged", merged, "index.html")).contains("without all results: 2/3, 3/3");
+        assertThat(file("merged", merged, "index.html")).contains("unfinished shards: 2/3, 3/3");
         shard("machine2-again", new Shard(2, 3));
         shard("machine3", new Shard(3, 3));
         NightSummary whole = merge("machine1", "machine2", "machine2-again", "machine3");

@@ -23,7 +23,10 @@ import java.util.stream.IntStream;
 
 import javax.xml.parsers.DocumentBuilderFactory;
 
-/** A night completes even if tests fail, and resumes after it was stopped or killed. */
+/**
+ * A nightly run (a "night") completes even if tests fail, and resumes after it was stopped or
+ * killed.
+ */
 final class NightTest {
     @TempDir private Path root;
 
@@ -110,8 +113,9 @@ final class NightTest {
                         "<h1>4 of 4 combinations tested; 2 new failures, 0 known;"
                                 + " commit 1a2b3c4</h1>")
                 .contains("--faults kill")
-                .doesNotContain("running for about");
-        assertThat(running.getFirst()).isEqualTo("60 min left; running for about 1 s: canary, sim");
+                .doesNotContain("running (takes about");
+        assertThat(running.getFirst())
+                .isEqualTo("60 min left; running (takes about 1 s): canary, sim");
         assertThat(root.resolve("nightly/index.html")).exists();
         assertThat(NightPage.summaries(root)).containsExactly(summary);
     }
@@ -335,7 +339,7 @@ final class NightTest {
         assertThat(first.stream().map(Cell::faults)).containsAll(faults);
         assertThat(first.stream().map(cell -> cell.cluster() + cell.nodes()).distinct()).hasSize(4);
         assertThat(cells.subList(0, 60).stream().map(cell -> cell.workload() + cell.faults()))
-                .as("the first third of the matrix combines every workload with all faults")
+                .as("the first third of the matrix combines each workload with each fault")
                 .containsAll(
                         workloads.stream()
                                 .flatMap(workload -> faults.stream().map(fault -> workload + fault))

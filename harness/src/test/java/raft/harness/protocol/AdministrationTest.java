@@ -93,7 +93,10 @@ final class AdministrationTest {
                 });
     }
 
-    /** Runs a test in which the spare node n2 is the only voter and refuses all requests. */
+    /**
+     * Runs a test in which n2 has replaced the initial member n1 as the only voter. n2 refuses all
+     * requests.
+     */
     private static void withLeaderThatRefuses(BiConsumer<Administration, ScriptedNode> test)
             throws IOException {
         String status =

@@ -86,8 +86,8 @@ final class ScriptedNode implements AutoCloseable {
     }
 
     /**
-     * Waits for the threads. While another thread is blocked in a socket, the socket is not really
-     * closed: the port stays in use and still accepts clients.
+     * Closes all sockets and waits for this node's threads to end. A socket is not really closed
+     * while a thread is still blocked on it: the port stays in use and still accepts clients.
      */
     @Override
     public void close() throws IOException {

@@ -55,8 +55,8 @@ final class StatusProbeTest {
     }
 
     /**
-     * A missing answer is not a restart, so the lab must not read the node's trace from the start
-     * again.
+     * After a restart, the lab reads a node's trace from the start again. It must not mistake a
+     * missing answer for a restart.
      */
     @Test
     void aNodeThatDoesNotAnswerForAWhileReportsNoChangeTwice() throws IOException {

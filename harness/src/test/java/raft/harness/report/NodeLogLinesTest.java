@@ -88,7 +88,7 @@ final class NodeLogLinesTest {
         Files.delete(link);
     }
 
-    /** Writes a status sample for each node, which links the run's time to UTC. */
+    /** Writes a status sample for each node. The samples map the run's time to UTC. */
     private static Path sampled(Path run) throws IOException {
         for (String node : List.of("n1", "n2", "n3")) {
             Files.writeString(

@@ -65,7 +65,7 @@ final class RunListTest {
         Path folder = run("register/20261124T010000-7", TEST, "");
         var list = new RunList(root);
         assertThat(list.read().getFirst().verdict()).isEqualTo("unfinished");
-        // If the list opened the run's files again, it would not return this changed summary.
+        // Change the summary in the index file, to show that the list reads it from there.
         Path index = root.resolve(".runs.index");
         Files.writeString(
                 index, Files.readString(index).replace("\"unfinished\"", "\"from-the-index\""));

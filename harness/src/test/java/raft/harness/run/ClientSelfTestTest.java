@@ -82,7 +82,7 @@ final class ClientSelfTestTest {
     void aCompareAndSetThatNeverComparesIsNoticed() throws Exception {
         cluster.answer =
                 (asked, right) -> FakeCluster.operation(asked, Type.OK, right.value(), null);
-        assertThat(wrong()).startsWith("a cas replaced ").endsWith("it must fail");
+        assertThat(wrong()).startsWith("a cas that expected ").endsWith("such a cas must fail");
     }
 
     @Test

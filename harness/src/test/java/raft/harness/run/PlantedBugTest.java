@@ -82,16 +82,16 @@ final class PlantedBugTest {
             assertThatThrownBy(() -> PlantedBug.named(file.toString()))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageEndingWith(
-                            "needs id, title, file, find and replace as strings in one JSON"
-                                    + " object");
+                            "needs the fields id, title, file, find and replace as strings in one"
+                                    + " JSON object");
         }
         Files.writeString(file, "null");
         assertThatThrownBy(() -> PlantedBug.named(file.toString()))
-                .hasMessageEndingWith("needs id, title, file, find and replace");
+                .hasMessageEndingWith("needs the fields id, title, file, find and replace");
         Files.writeString(file, "{\"id\": \"mine\"}");
         assertThatThrownBy(() -> PlantedBug.named(file.toString()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("needs id, title, file, find and replace");
+                .hasMessageContaining("needs the fields id, title, file, find and replace");
         for (String outside : new String[] {"../../etc/passwd", "/src/raft/core/Raft.java"}) {
             Files.writeString(
                     file,

@@ -151,8 +151,8 @@ final class TestRunTest {
     }
 
     /**
-     * With a budget of 1 ms, the final check runs out of time, but the live check has found the
-     * violation.
+     * With a budget of 1 ms, the final check runs out of time, but the check during the run has
+     * already found the violation.
      */
     @ParameterizedTest
     @CsvSource({"60000", "1"})
@@ -259,7 +259,7 @@ final class TestRunTest {
         assertThat(results.verdict()).as("%s", results.gates()).isEqualTo("valid");
     }
 
-    /** A dead node cannot be frozen, so an earlier pause would not be proven. */
+    /** A dead node cannot be frozen, so a pause during the kill could not be proven. */
     @Test
     void pauseWaitsForAKillThatWasProvenLate() throws Exception {
         cluster.injectNanos = 3_000_000_000L;
@@ -440,7 +440,7 @@ final class TestRunTest {
         assertThat(results.verdict()).as("%s", results.gates()).isEqualTo("valid");
     }
 
-    /** Comparisons also fail in a working system, for example while a client holds a lock. */
+    /** A failed comparison is a normal answer of a working system. */
     @Test
     void comparisonsThatFailedCountAsWork() throws Exception {
         int[] count = {0};
@@ -907,7 +907,7 @@ final class TestRunTest {
                 fault ->
                         new FaultOutcome(
                                 FaultOutcome.Status.INDETERMINATE,
-                                List.of("was running before it was started again"));
+                                List.of("should have been down, but was already running"));
         Results results = run();
         assertThat(results.verdict()).isEqualTo("insufficient-evidence");
         assertThat(failed(results)).containsExactly("partition-proven", "kill-proven");

@@ -20,8 +20,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Browsers on this machine can read the folder of runs. Nothing else can be read, and no other host
- * is served.
+ * Browsers on this machine can read the folder of runs. Nothing else can be read, and a request
+ * whose Host header names another machine is refused.
  */
 final class RunServerTest {
     @TempDir private Path folder;

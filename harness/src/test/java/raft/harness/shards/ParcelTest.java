@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-/** Results are read from a job's log completely or not at all. */
+/**
+ * A job on another machine appends its results to its log. They are read back completely or not at
+ * all.
+ */
 final class ParcelTest {
     @TempDir private Path folder;
 

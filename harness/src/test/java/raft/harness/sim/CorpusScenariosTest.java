@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks the scenarios in the repository. With its planted bug, each must still break the rule that
- * its .md file names. The correct node must not break any rule.
+ * Replays the scenarios in histories/corpus/bad. Each scenario has an .md file that names a planted
+ * bug and a rule. A node with that bug must still break that rule. The correct node must not break
+ * any rule.
  */
 final class CorpusScenariosTest {
     private static final Path FOLDER = Path.of("../histories/corpus/bad");

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 
-/** Tests the comparison of waiting times between an edited node and the correct one. */
+/** Tests the comparison of waiting times between a node with a planted bug and the correct node. */
 final class ServiceTest {
     private static final long SECOND = 1_000_000_000;
 

@@ -20,11 +20,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** Each kind of fault must work in the simulation, and must be gone after the heal. */
+/** Checks that the simulation injects and heals each kind of fault, or says why it cannot. */
 final class SimulatedFaultsTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");
 
-    /** Runs ten seconds on five undisturbed nodes, with one fault in the middle. */
+    /** Runs five nodes for ten seconds, with one fault in the middle and no other disturbance. */
     private static SimRun.Result run(FaultKind kind) {
         return run(kind, 10);
     }
@@ -176,7 +176,7 @@ final class SimulatedFaultsTest {
     @Test
     void powerLossLosesUnsyncedWrites() {
         assertThat(evidence(ends(run(FaultKind.DISK_LOST_WRITES_LEADER), "inject").getFirst()))
-                .matches(".*lost its power and [1-9][0-9]* unsynced writes.*");
+                .matches(".*lost power, which destroyed [1-9][0-9]* unsynced writes.*");
         assertThat(evidence(ends(run(FaultKind.DISK_TORN_WRITE), "inject").getFirst()))
                 .contains("one of them only in part");
     }
@@ -186,7 +186,7 @@ final class SimulatedFaultsTest {
         "disk-log-missing, has lost its log of [1-9]",
         "disk-log-end, 'has a flipped bit at byte [0-9]+ of wal-[0-9]+.log, in the last record'",
         "disk-sync-fails-once, sync failed and its unsynced data is lost; it stopped",
-        "disk-full-all, n5's disk takes no new file"
+        "disk-full-all, n5's disk is full: files cannot"
     })
     void effectOnTheDiskIsInTheHistory(String label, String words) {
         assertThat(evidence(ends(run(FaultKind.ofLabel(label)), "inject").getFirst()))

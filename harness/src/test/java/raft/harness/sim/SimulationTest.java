@@ -29,10 +29,11 @@ final class SimulationTest {
     @TempDir private Path folder;
 
     /**
-     * These scenarios once found bugs. They are files, because the plan of a seed can change. Seed
-     * 278 found an answer to a heartbeat that confirmed reads of a later term. Seeds 469 and 624
-     * found rules of the simulator that were too strict. Seed 100674 found a known limit of the
-     * node, which {@code SimCluster.losesDisk} now avoids.
+     * These scenarios once found bugs. They are stored as files, because a later version of the lab
+     * may generate different faults from the same seed. With seed 278, the answer to an old
+     * heartbeat confirmed reads of a later term. Seeds 469 and 624 found rules of the simulator
+     * that were too strict. Seed 100674 found a known limit of the node, which {@code
+     * SimCluster.losesDisk} now avoids.
      */
     @ParameterizedTest
     @ValueSource(longs = {278, 469, 624, 100674})
@@ -43,7 +44,9 @@ final class SimulationTest {
         assertThat(result.operationCount()).isGreaterThan(500);
     }
 
-    /** The leader commits an entry that a follower acknowledged before it lost its disk twice. */
+    /**
+     * A follower acknowledges an entry and then loses its disk twice. The leader commits the entry.
+     */
     @Test
     void acknowledgementStillCountsAfterTwoLostDisks() throws IOException {
         Path file = Path.of("src/test/resources/scenarios/seed-61555.json");
@@ -74,8 +77,8 @@ final class SimulationTest {
     }
 
     /**
-     * Checks that the comparison can find a difference. The planted code depends on an identity
-     * hash code.
+     * {@link SelfCheck} repeats a run in another JVM, and must notice if the runs differ. The
+     * planted code depends on an identity hash code.
      *
      * <p>That hash code is 1 for every object in the other JVM (-XX:hashCode=2), and random in this
      * one. So the two runs certainly differ. The iteration order of Set.copyOf would not be enough:

@@ -27,7 +27,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Each workload is valid on the correct node, and finds the kind of bugs that it is made for. */
+/**
+ * Checks that workloads report no violation on the correct node, and that some planted bugs are
+ * found by the workloads made for them.
+ */
 final class WorkloadBugsTest {
     private static final Path SOURCES = Path.of("../raft-node/src/main/java");
     private static final long MILLI = 1_000_000;
@@ -69,8 +72,8 @@ final class WorkloadBugsTest {
     }
 
     /**
-     * Leaders that receive nothing replicate entries that they can never commit, so clients retry
-     * on other nodes.
+     * Makes clients retry on other nodes. A deaf leader still sends its entries, but receives no
+     * acknowledgements and so cannot commit them.
      */
     private static FaultPlan plan() {
         List<PlannedFault> faults = new ArrayList<>();

@@ -24,7 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Tests with a library that blocks, fails and answers late. */
+/** Tests {@link BlockingClients} with a fake client library that blocks, fails and answers late. */
 final class BlockingClientsTest {
     private static final long SECOND = 1_000_000_000;
 
@@ -134,7 +134,7 @@ final class BlockingClientsTest {
     @Test
     void aRequestThatHangsTimesOutAndItsSessionIsReplaced() throws Exception {
         onRequest = this::hang;
-        // The timeout must not end before the session is open.
+        // Two seconds are enough to open the session, so the timeout hits the request.
         Completion.Operation ended = run(invocation("n1", "write", Value.of(5), 2 * SECOND));
         assertThat(ended.type()).isEqualTo(Type.INFO);
         assertThat(ended.error()).isEqualTo("timeout");

@@ -100,8 +100,8 @@ class GeneratorsTest {
     void staggerKeepsTheRateAndDoesNotMakeUpForLostTime() {
         Generator steady = Generators.stagger(10 * MILLI, random(), clients("a"));
         assertThat(run(steady, 10_000 * MILLI, MILLI, _ -> Type.OK)).hasSizeBetween(950, 1050);
-        // Four processes that need one second each can run four operations per second. No burst
-        // follows.
+        // Four processes that need one second each can run only four operations per second,
+        // whatever the requested rate.
         Generator slow = Generators.stagger(10 * MILLI, random(), clients("a"));
         List<Started> started = run(slow, 10_000 * MILLI, 1000 * MILLI, _ -> Type.OK);
         assertThat(started).hasSizeBetween(36, 40);
@@ -130,7 +130,7 @@ class GeneratorsTest {
                         200 * MILLI,
                         Generators.stagger(MILLI, random(), clients("a")));
         List<Started> started = run(bursts, 3_000 * MILLI, MILLI, _ -> Type.OK);
-        // Each burst makes up for at most 20 ms of the pause before it.
+        // After each pause, stagger catches up on at most 20 ms of missed operations.
         assertThat(started).hasSizeBetween(950, 1300);
         assertThat(started).allMatch(begun -> begun.nanos % (300 * MILLI) < 100 * MILLI);
     }

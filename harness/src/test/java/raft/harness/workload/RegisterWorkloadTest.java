@@ -60,8 +60,8 @@ final class RegisterWorkloadTest {
     }
 
     /**
-     * No operation completes here, so the workload sees no value. An ordinary compare-and-set
-     * therefore expects nil.
+     * Most compare-and-sets expect the value that the workload saw last. Here that is nil, because
+     * no operation completes. The test counts the others.
      */
     @Test
     void someCompareAndSetsExpectAnUnlikelyValue() {

@@ -145,7 +145,7 @@ class WorkloadsTest {
                 case Workload.Next.WaitUntil(long nanos) -> now = nanos;
             }
         }
-        // Each burst makes up for at most 20 ms of the pause before it.
+        // A burst also starts the operations that were due in the last 20 ms of the pause.
         assertThat(started).isBetween(1900, 2400);
     }
 
@@ -230,9 +230,9 @@ class WorkloadsTest {
         assertThatThrownBy(() -> Workloads.parse("bank"))
                 .hasMessageStartingWith("unknown workload 'bank'; choose from register, ");
         assertThatThrownBy(() -> Workloads.parse("set:keys=x"))
-                .hasMessage("the workload's option keys is a number from 1 to 1000, not 'x'");
+                .hasMessage("the workload's option keys must be a number from 1 to 1000, not 'x'");
         assertThatThrownBy(() -> Workloads.parse("retries:sessions=maybe"))
-                .hasMessage("the workload's option sessions is on or off, not 'maybe'");
+                .hasMessage("the workload's option sessions must be on or off, not 'maybe'");
         assertThat(Workloads.parse("retries:sessions=off").make(1, 1, 1).retry())
                 .isEqualTo(Retry.BLINDLY);
         assertThat(Workloads.parse("retries").make(1, 1, 1).retry()).isEqualTo(Retry.IN_SESSION);

@@ -38,7 +38,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Tests how an operation ends for each answer of ZooKeeper's client library. */
 final class ZooKeeperSystemTest {
-    /** A library without a server: one znode in memory, and an error for the next request. */
+    /**
+     * A ZooKeeper client without a server. It keeps one znode in memory. If {@code error} is not
+     * OK, every request fails with that error.
+     */
     private static final class FakeLibrary extends ZooKeeper {
         private final List<String> requests = new ArrayList<>();
         private States state = States.CONNECTED;

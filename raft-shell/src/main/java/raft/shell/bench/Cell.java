@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** The rounds of one store with the same operation and the same number of clients. */
+/**
+ * The repeated measurements (rounds) of one store, with the same operation and the same number of
+ * clients.
+ */
 final class Cell {
     private final int clientCount;
     private final List<Load.Result> rounds = new ArrayList<>();

@@ -44,9 +44,9 @@ import java.util.concurrent.Callable;
 /**
  * {@code ./raft dev bench checker}: measures how long the checker needs for a history.
  *
- * <p>Each generated history is checked once, without warm-up. The result is the time from events in
- * memory to the verdict, as the median of several seeds. Recorded histories are measured warm, with
- * JMH.
+ * <p>Each generated history is checked once, without warm-up. The result is the median time of the
+ * check over several seeds; generating the history does not count. Recorded histories are measured
+ * warm, with JMH.
  */
 @Command(
         name = "checker",
@@ -103,7 +103,9 @@ public final class CheckerBench implements Callable<Integer> {
             paramLabel = "PART",
             split = ",",
             description =
-                    "what to measure: recorded, porcupine, unique, repeated, live (default: all)")
+                    "what to measure: recorded (see --data), porcupine (see --porcupine), unique"
+                            + " (each value is written once), repeated (values may repeat), live"
+                            + " (check while recording); default: all")
     private List<String> parts = PARTS;
 
     @Option(
@@ -140,7 +142,7 @@ public final class CheckerBench implements Callable<Integer> {
             names = "--porcupine",
             paramLabel = "FOLDER",
             description =
-                    "source of Porcupine, to check the same histories with it; needs Go (default:"
+                    "checkout of Porcupine, to compare it with our checker; needs Go (default:"
                             + " $PORCUPINE)",
             defaultValue = "${env:PORCUPINE}")
     private @Nullable Path porcupine;
@@ -327,8 +329,9 @@ public final class CheckerBench implements Callable<Integer> {
         double share = micros * LIVE_RATE / 1e6;
         out.printf(
                 Locale.ROOT,
-                "live, 10 x %d, %.0f %% crashed: %.2f us per operation, %.2f %% of a core at %d/s"
-                        + " (aim 20 %%), %d operations behind = %.3f s (aim 1 s)%n",
+                "live, 10 clients, %d operations, %.0f %% crashed: %.2f us per operation, %.2f %%"
+                        + " of a core at %d/s (aim 20 %%), largest backlog %d operations = %.3f s"
+                        + " (aim 1 s)%n",
                 count,
                 crashShare * 100,
                 micros,

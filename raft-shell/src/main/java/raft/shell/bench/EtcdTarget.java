@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sends requests to etcd through grpc-java with Netty's epoll transport, the fastest way from Java.
+ * Sends requests to etcd through grpc-java with Netty's epoll transport.
  *
  * <p>Only Put and Range of the v3 protocol are needed. Their messages are encoded by hand, because
  * generated classes would create more garbage in the load generator.

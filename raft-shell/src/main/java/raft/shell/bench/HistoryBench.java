@@ -48,7 +48,7 @@ public final class HistoryBench implements Callable<Integer> {
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
     private static final int LIST_RUNS = 5_000;
 
-    @Option(names = "--quick", description = "100,000 operations and three rounds; takes 30 s")
+    @Option(names = "--quick", description = "use 100,000 operations and fewer repetitions (30 s)")
     private boolean quick;
 
     @Spec
@@ -96,7 +96,7 @@ public final class HistoryBench implements Callable<Integer> {
             double start = 0;
             for (Map.Entry<String, List<String>> command : commands.entrySet()) {
                 boolean version = command.getKey().equals("javaStart");
-                // The first call also creates the run's index.
+                // Time the first call separately, because it may have to create an index.
                 double first = version ? 0 : run(root, command.getValue());
                 double median = median(root, command.getValue(), rounds, version);
                 start = version ? median : start;
@@ -105,7 +105,7 @@ public final class HistoryBench implements Callable<Integer> {
                 } else {
                     out.printf(
                             Locale.ROOT,
-                            "%-18s %7.0f ms after Java has started, the first time %.0f ms%n",
+                            "%-18s %7.0f ms without Java's startup (first call: %.0f ms)%n",
                             command.getKey(),
                             median - start,
                             first - start);

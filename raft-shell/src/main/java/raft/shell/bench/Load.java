@@ -24,7 +24,7 @@ final class Load implements Closeable {
     private final Path log;
 
     /**
-     * The result of one round.
+     * The result of one round, which is one call of {@code run} or {@code fill}.
      *
      * @param latencies in nanoseconds, as measured
      */
@@ -79,8 +79,8 @@ final class Load implements Closeable {
     }
 
     /**
-     * Writes {@code count} values in the order of the keys. After {@code keyCount} keys, it starts
-     * again with the first key.
+     * Writes {@code count} values to consecutive keys, starting at key number {@code from}. Key
+     * numbers wrap around to 0 at {@code keyCount}.
      */
     Result fill(
             long from,

@@ -27,6 +27,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * run write|read CLIENTS CONNECTIONS MILLIS  -> result OPERATIONS FAILURES NANOS HISTOGRAM [FIRST_ERROR]
  * fill FROM COUNT KEYS CLIENTS CONNECTIONS BYTES  -> the same kind of result line
  * </pre>
+ *
+ * <p>{@code run} reads or writes random keys for MILLIS ms. {@code fill} writes COUNT values of
+ * BYTES bytes each. It starts at key number FROM and counts up, modulo KEYS.
  */
 public final class LoadGenerator {
     static final int VALUE_BYTES = 256;
@@ -126,7 +129,9 @@ public final class LoadGenerator {
             boolean ended = running.await(millis + GRACE_MILLIS, TimeUnit.MILLISECONDS);
             if (!ended) {
                 throw new IOException(
-                        "operations were still pending after" + " " + GRACE_MILLIS + " ms");
+                        "operations were still pending "
+                                + GRACE_MILLIS
+                                + " ms after the time limit");
             }
             ByteBuffer packed = ByteBuffer.allocate(latencies.getNeededByteBufferCapacity());
             latencies.encodeIntoCompressedByteBuffer(packed);

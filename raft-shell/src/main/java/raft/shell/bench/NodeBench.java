@@ -98,7 +98,7 @@ public final class NodeBench implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "S",
-            description = "length of a round (default: 4; with --quick: 1)")
+            description = "seconds per round (default: 4; with --quick: 1)")
     private @Nullable Double seconds;
 
     @Option(
@@ -326,8 +326,8 @@ public final class NodeBench implements Callable<Integer> {
             figures.put("catchUp", line);
             say("");
             say(
-                    "a follower frozen for %d s, 64 writers: %,.0f/s before, %,.0f/s without it,"
-                            + " %,.0f/s while it catches up (done after %.1f s)",
+                    "a follower was frozen for %d s; writes/s of 64 clients: %,.0f before, %,.0f"
+                            + " while it was frozen, %,.0f afterwards; it caught up in %.1f s",
                     phaseMillis / 1000, before, without, during, seconds);
         }
     }
@@ -402,7 +402,7 @@ public final class NodeBench implements Callable<Integer> {
                 load.fill(0, keyCount, keyCount, 256, shared(256), LoadGenerator.VALUE_BYTES);
         long bytes = Processes.residentBytes(cluster.process(cluster.leader()));
         say(
-                "%,d keys of 256 bytes, %s: the leader has %,d MiB resident (written at %,.0f/s)",
+                "%,d values of 256 bytes, %s: the leader uses %,d MiB of RAM (%,.0f writes/s)",
                 keyCount, name, bytes >> 20, filled.perSecond());
         return bytes;
     }
@@ -443,7 +443,10 @@ public final class NodeBench implements Callable<Integer> {
             double seconds = (System.nanoTime() - start) / 1e9;
             if (recovered < applied) {
                 throw new IllegalStateException(
-                        "the node had applied " + applied + " and recovered " + recovered);
+                        "the node had applied "
+                                + applied
+                                + " entries, but recovered only "
+                                + recovered);
             }
             ours.awaitCaughtUp(follower, 60_000);
             double applySeconds = (System.nanoTime() - start) / 1e9;
@@ -455,8 +458,8 @@ public final class NodeBench implements Callable<Integer> {
             figures.put("recovery", line);
             say("");
             say(
-                    "%,d MiB on disk recovered in %.2f s from exec to the first status, applied"
-                            + " after %.2f s",
+                    "a node restarted with %,d MiB on disk: it answered after %.2f s and had caught"
+                            + " up after %.2f s",
                     onDisk >> 20, seconds, applySeconds);
         }
     }

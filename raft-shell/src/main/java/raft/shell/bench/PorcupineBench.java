@@ -28,7 +28,7 @@ import java.util.SplittableRandom;
 
 /**
  * Checks the same generated histories with our checker and with Porcupine, which needs Go and a
- * checkout of its source. Both are warm, and both have the same timeout.
+ * checkout of its source. Both checkers get the same timeout.
  */
 final class PorcupineBench {
     private static final List<String> MODELS =
@@ -109,7 +109,7 @@ final class PorcupineBench {
                             "verdict", pair.ours.verdict));
         }
         out.printf(
-                "%n%-20s %10s %10s %10s %10s%n",
+                "%nNumber of histories that each checker decided:%n%-20s %10s %10s %10s %10s%n",
                 "model", "Porcupine", "ours", "too slow", "differ");
         for (String model : MODELS) {
             figures.add(compared(model));

@@ -89,7 +89,7 @@ final class Processes {
         }
     }
 
-    /** Kills a process and waits for its end. */
+    /** Kills a process and waits up to {@value #STOP_SECONDS_MAX} seconds for it to end. */
     static void kill(Process process) throws InterruptedException {
         process.destroyForcibly();
         process.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS);

@@ -20,11 +20,11 @@ import java.util.concurrent.Callable;
         header = "Measure the lab's speed with external programs",
         mixinStandardHelpOptions = true,
         description =
-                "Measure messages per second in real time and steps per second in virtual time,"
-                        + " between five small Python programs.",
+                "Run five small Python programs that send each other messages. Measure messages per"
+                        + " second in real time, and steps per second in virtual time.",
         footer = {"Example: raft dev bench program --quick"})
 public final class ProgramBenchCommand implements Callable<Integer> {
-    @Option(names = "--quick", description = "one short round of each; takes less than 30 s")
+    @Option(names = "--quick", description = "one short round per measurement; under 30 s in all")
     boolean quick;
 
     @Spec

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Three processes of our node, with the same default settings as in a container. Only Java's
- * options differ.
+ * Three processes of our node, with the same default settings as in a container. The caller chooses
+ * Java's options and may add options for the nodes.
  */
 final class RaftCluster implements BenchCluster {
     private static final long START_NANOS_MAX = 30_000_000_000L;
@@ -108,8 +108,8 @@ final class RaftCluster implements BenchCluster {
     }
 
     /**
-     * Returns the leader with the highest term, or -1 if no member claims to be leader. Does not
-     * wait.
+     * Returns the leader with the highest term, or -1 if no member claims to be leader. Asks each
+     * member once and does not wait for an election.
      *
      * @param except a member to leave out, or -1 for none
      */
@@ -133,7 +133,10 @@ final class RaftCluster implements BenchCluster {
         return best;
     }
 
-    /** Waits until a member has applied everything that the leader has committed. */
+    /**
+     * Waits until a member has applied everything that the leader has committed. Throws after
+     * {@code millisMax}.
+     */
     void awaitCaughtUp(int member, long millisMax) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
         while (System.nanoTime() < deadline) {

@@ -23,10 +23,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/** {@code ./raft dev bench sim}: simulated time and seeds per second. */
+/** {@code ./raft dev bench sim}: measures the speed of the simulation. */
 @Command(
         name = "sim",
-        header = "Measure simulated time and seeds per second",
+        header = "Measure the speed of the simulation",
         mixinStandardHelpOptions = true,
         description =
                 "Measure how many seconds the lab simulates per second on one core (five nodes, 100"

@@ -1,6 +1,6 @@
 package raft.shell.bench;
 
-/** A store under load, with its own client library. */
+/** Connects the load generator to a store, through that store's client library. */
 interface Target extends AutoCloseable {
     /**
      * Opens connections to the leader until there are {@code count}.
@@ -10,8 +10,8 @@ interface Target extends AutoCloseable {
     void connect(int count) throws Exception;
 
     /**
-     * Runs {@code work} on the thread that reports the results of this connection, so that the load
-     * generator needs no locks.
+     * Runs {@code work} on the thread that reports the results of the given connection, so that the
+     * load generator needs no locks.
      *
      * @param connection index of an open connection, starting at 0
      */

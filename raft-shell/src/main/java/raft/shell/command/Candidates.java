@@ -37,7 +37,7 @@ public final class Candidates {
         }
     }
 
-    /** All faults: families first, then the single kinds. */
+    /** Names of faults: "all" and "none", then families, kinds and recipes. */
     public static final class Faults implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {

@@ -5,7 +5,7 @@ import raft.harness.docker.engine.EngineException;
 
 import java.util.Locale;
 
-/** Where the nodes of a test run. */
+/** Says whether a test's nodes run in Docker or in the simulation. */
 public enum ClusterKind {
     DOCKER,
     SIM;

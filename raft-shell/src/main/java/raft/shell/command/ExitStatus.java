@@ -28,7 +28,7 @@ public final class ExitStatus {
         return Outcome.of(verdict).exitStatus();
     }
 
-    /** Returns the status of two commands together: a violation wins, then a failure. */
+    /** Returns the worse of two statuses. A violation is the worst, followed by a failure. */
     public static int worse(int one, int other) {
         int first = WORST_FIRST.indexOf(one);
         int second = WORST_FIRST.indexOf(other);

@@ -47,12 +47,11 @@ public final class HelpTopics {
                         "",
                         "Settings, as in --workload counter:keys=1,hot=80:",
                         "  keys=N       number of keys in use at the same time",
-                        "  per-key=N    requests per key before a new one replaces it",
-                        "  reads=N      percentage of reads (a third of the clients only read)",
+                        "  per-key=N    requests per key before a new key takes its place",
+                        "  reads=N      percentage of reads, not counting clients that only read",
                         "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",
-                        "  sessions=off let nodes execute a repeated request twice (workload"
-                                + " 'retries')"));
+                        "  sessions=off in workload 'retries', let a retried request apply twice"));
         return lines;
     }
 
@@ -71,7 +70,7 @@ public final class HelpTopics {
             lines.add(line.toString());
         }
         lines.add("  'all' stands for all families, 'none' for no faults.");
-        lines.add("  * only if you name it; its family does not include it");
+        lines.add("  * runs only if you name it; its family does not include it");
         lines.add("  + a recipe: a sequence of faults that found real bugs; use it with --faults");
         return lines;
     }

@@ -26,7 +26,9 @@ public final class Home {
         return Files.isDirectory(folder().resolve("java"));
     }
 
-    /** Returns the folder for new files: the lab's, or ~/raft-lab if that one is read-only. */
+    /**
+     * Returns the folder for new files: the lab's folder if it is writable, otherwise ~/raft-lab.
+     */
     private static Path output() {
         return Files.isWritable(folder())
                 ? folder()

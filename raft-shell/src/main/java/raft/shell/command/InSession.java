@@ -2,7 +2,7 @@ package raft.shell.command;
 
 import raft.shell.live.Session;
 
-/** A command that receives its session before it runs. */
+/** A command that receives the shell's {@link Session} before it runs. */
 public interface InSession {
     void enter(Session session);
 }

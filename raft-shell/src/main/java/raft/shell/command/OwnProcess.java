@@ -18,7 +18,8 @@ public final class OwnProcess {
     private static final String STARTER = "raft.started.by";
 
     /**
-     * Options of this JVM that the new one gets too: the start-up cache and the choice of compiler.
+     * Options of this JVM that the new one gets too: the start-up cache and the choice of JIT
+     * compiler.
      */
     private static final Pattern INHERITED =
             Pattern.compile("(-XX:AOTCache=|-Xlog:aot|-XX:TieredStopAtLevel=).*");

@@ -6,8 +6,8 @@ import java.io.PrintWriter;
 import java.util.function.LongSupplier;
 
 /**
- * Prints the progress of a long command on standard error: on a terminal in one line that is
- * overwritten and disappears, otherwise in a new line every ten seconds.
+ * Prints the progress of a long command on standard error. On a terminal, it keeps overwriting one
+ * line, and erases that line at the end. Otherwise it prints a new line every ten seconds.
  */
 public final class ProgressLine implements Checker.Progress, AutoCloseable {
     private static final long QUIET_NANOS = 1_000_000_000;

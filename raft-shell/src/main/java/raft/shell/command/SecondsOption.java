@@ -13,7 +13,10 @@ public final class SecondsOption implements ITypeConverter<Integer> {
         long seconds = duration.toSeconds();
         if (!duration.equals(Duration.ofSeconds(seconds)) || seconds > Integer.MAX_VALUE) {
             throw new TypeConversionException(
-                    "'" + text + "' is not a whole number of seconds;" + " write 60s");
+                    "'"
+                            + text
+                            + "' is not a whole number of seconds;"
+                            + " write, for example, 60s");
         }
         return (int) seconds;
     }

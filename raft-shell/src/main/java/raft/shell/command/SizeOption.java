@@ -6,7 +6,7 @@ import picocli.CommandLine.TypeConversionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads a number of bytes: 64m or 1g, at least 1m. */
+/** Parses a size in bytes, such as 64m or 1g. The minimum is 1m. */
 public final class SizeOption implements ITypeConverter<Long> {
     private static final Pattern FORM =
             Pattern.compile("(\\d{1,12}(?:\\.\\d{1,9})?)([kmg]?)b?", Pattern.CASE_INSENSITIVE);

@@ -137,8 +137,8 @@ public abstract class Verb implements Callable<Integer>, InSession {
     }
 
     /**
-     * Returns the leader. During an election, or if a node answers late, this waits for a moment. A
-     * simulated cluster does not wait, because only the user may advance its time.
+     * Returns the leader. If no leader is known, waits up to five seconds for one. It does not wait
+     * in a simulation, because only the user may advance simulated time.
      */
     protected final String leader() throws InterruptedException {
         LiveCluster up = cluster();

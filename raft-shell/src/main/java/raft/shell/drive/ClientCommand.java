@@ -54,7 +54,7 @@ import java.util.stream.Collectors;
 public final class ClientCommand implements Callable<Integer> {
     private static final int LIST_KEYS = 1000;
 
-    /** The requests, for completion. */
+    /** The names of the requests, for tab completion. */
     static final class RequestNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {

@@ -581,7 +581,7 @@ public final class ClusterCommand {
             return List.of();
         }
         try {
-            // A killed process may leave half a line at the end, which gives a warning.
+            // Ignore warnings: a killed process may have left half a line at the end.
             History history = HistoryReader.read(record, warning -> {});
             return FaultSpan.of(HistoryIndex.of(history, List.of())).stream()
                     .filter(fault -> !fault.healed() && !fault.status().equals("skipped"))

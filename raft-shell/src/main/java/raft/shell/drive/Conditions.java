@@ -36,8 +36,8 @@ final class Conditions {
             throw new UsageException(
                     "invalid condition '"
                             + text
-                            + "'; write 2s, leader, no-leader, term>=3, n2.commit>=10 or"
-                            + " n1.role==leader");
+                            + "'; write, for example, 2s, leader, no-leader, term>=3, n2.commit>=10"
+                            + " or n1.role==leader");
         }
         String node = matcher.group(1);
         String field = matcher.group(2);
@@ -57,7 +57,9 @@ final class Conditions {
         if ((isWord && !List.of("=", "==", "!=").contains(relation))
                 || (!isWord && !wanted.matches("[0-9]{1,18}"))) {
             throw new UsageException(
-                    "invalid comparison '" + text + "'; write term>=3 or role==leader");
+                    "invalid comparison '"
+                            + text
+                            + "'; write, for example, term>=3 or role==leader");
         }
         return seen ->
                 seen.stream()

@@ -28,7 +28,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Verbs that read and write single values. They print which node answered, at which term and index.
+ * Shell commands that read or change the data in the store. They print which node answered, at
+ * which term and index.
  */
 public final class DataCommands {
     private DataCommands() {}
@@ -56,8 +57,8 @@ public final class DataCommands {
                 names = "--client",
                 paramLabel = "N",
                 description =
-                        "send as this client, 0 to 99; matters for locks (default: the first idle"
-                                + " client)")
+                        "client number, 0 to 99; a lock belongs to one client (default: the first"
+                                + " idle client)")
         @Nullable Integer client;
 
         abstract String f();
@@ -105,7 +106,10 @@ public final class DataCommands {
                     .operate(command(asked, wait), client, asked, f(), object(), value(), wait);
         }
 
-        /** Returns the command that repeats a single attempt, for the script of 'save'. */
+        /**
+         * Returns the command that repeats a single attempt, for the script that the shell command
+         * 'save' writes.
+         */
         private String command(String asked, Duration wait) {
             List<String> words = new ArrayList<>(List.of(name(), "--node", asked));
             words.addAll(List.of("--timeout", DurationOption.words(wait.toNanos())));
@@ -269,9 +273,9 @@ public final class DataCommands {
             description = "Read a key of any type, or list all keys.",
             footer = {
                 "",
-                "A linearizable read asks a majority. With 'lease', the leader answers alone as"
-                        + " long as its lease lasts, see 'up --lease'. With 'stale', any node"
-                        + " answers from its own state, which may be old.",
+                "A linearizable read asks a majority. With '--read lease', the leader answers alone"
+                        + " as long as its lease lasts (see 'up --lease'). With '--read stale', any"
+                        + " node answers from its own state, which may be old.",
                 "",
                 "Examples:",
                 "  get",
@@ -517,7 +521,7 @@ public final class DataCommands {
                 "",
                 "Examples:",
                 "  acquire door",
-                "  acquire door --client 2     fails, because client 0 has the lock"
+                "  acquire door --client 2     is refused, because client 0 has the lock"
             })
     public static final class Acquire extends OfKey {
         @Override

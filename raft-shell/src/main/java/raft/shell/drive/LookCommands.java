@@ -37,7 +37,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Verbs that show the cluster, and {@code wait}. */
+/** Shell commands that show the cluster, and {@code wait}. */
 public final class LookCommands {
     public static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneOffset.UTC);
@@ -201,7 +201,7 @@ public final class LookCommands {
 
     @Command(
             name = "output",
-            description = "Print what a node wrote to its log file.",
+            description = "Print a node's text output (not its Raft log).",
             footer = {
                 "",
                 "Examples:",
@@ -209,7 +209,7 @@ public final class LookCommands {
                 "  output n2 -f          also new lines, until Ctrl-C"
             })
     public static final class Output extends Verb {
-        @Parameters(index = "0", paramLabel = "NODE", description = "a node, or leader")
+        @Parameters(index = "0", paramLabel = "NODE", description = "a node's name, or 'leader'")
         String node = "";
 
         @Option(names = "-f", description = "keep printing new lines, until Ctrl-C")
@@ -400,7 +400,10 @@ public final class LookCommands {
                         "only these topics, separated by commas (default: all but log and leader)")
         List<String> topics = List.of();
 
-        @Option(names = "--node", paramLabel = "NODE", description = "only these nodes")
+        @Option(
+                names = "--node",
+                paramLabel = "NODE",
+                description = "only these nodes, separated by commas")
         String node = "";
 
         @Option(

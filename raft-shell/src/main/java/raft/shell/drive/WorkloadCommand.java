@@ -26,7 +26,7 @@ import java.util.Map;
         description = "Start or stop clients in the background, or show their results.",
         footer = {
             "",
-            "Their operations are recorded; 'check' checks them together with yours.",
+            "The clients' operations are recorded; 'check' checks them together with yours.",
             "",
             "Examples:",
             "  workload register --rate 50",
@@ -41,7 +41,7 @@ public final class WorkloadCommand extends Verb {
             index = "0",
             arity = "0..1",
             paramLabel = "WORKLOAD|stop",
-            description = "what the clients do, or stop (default: show results)")
+            description = "workload to start, or 'stop' (default: show results)")
     @Nullable String name;
 
     @Option(
@@ -95,7 +95,8 @@ public final class WorkloadCommand extends Verb {
             throw new UsageException("--concurrency must be 1 to 100, not " + concurrency);
         }
         if (up.isLoaded()) {
-            throw new UsageException("a loaded run has its own clients; start a cluster with 'up'");
+            throw new UsageException(
+                    "a run opened with 'load' has its own clients; start a cluster with 'up'");
         }
         Workload workload = spec.make(up.seed(), concurrency, rate);
         up.startWorkload(workload, concurrency, timeout);

@@ -34,8 +34,8 @@ public final class FaultCommands {
                 throw new UsageException(
                         "'"
                                 + name
-                                + "' is not a kind of fault; name one such as kill-one, not a"
-                                + " family or a recipe ('help faults' lists all)");
+                                + "' is not a kind of fault; name a single kind, such as"
+                                + " kill-one ('help faults' lists all kinds)");
             }
             return inject("inject " + name, FaultKind.ofLabel(name));
         }
@@ -68,7 +68,7 @@ public final class FaultCommands {
         public Integer call() throws InterruptedException {
             List<FaultInForce> faults = matching(cluster().faults(), which);
             if (faults.isEmpty() && !which.isEmpty()) {
-                throw new UsageException(none(which) + "; 'faults' lists all");
+                throw new UsageException(none(which) + "; 'faults' lists the active ones");
             }
             if (faults.isEmpty() && !isJson()) {
                 say(none(which));

@@ -33,7 +33,7 @@ public final class NetworkCommands {
                 "  partition n1,n2 n3,n4,n5      two sides",
                 "  partition n1 n3               only the link between n1 and n3",
                 "  partition n1->n3              only what n1 sends to n3",
-                "  partition bridge              the same shape as '--faults partition-bridge'"
+                "  partition bridge              the same cut as '--faults partition-bridge'"
             })
     public static final class Partition extends FaultCommand {
         private static final String ONE_WAY = "->";
@@ -41,7 +41,7 @@ public final class NetworkCommands {
         @Parameters(
                 arity = "1..*",
                 paramLabel = "NODE|PARTITION",
-                description = "sides, or the name of a shape")
+                description = "the sides, or a predefined partition such as bridge")
         List<String> words = List.of();
 
         @Override
@@ -89,7 +89,7 @@ public final class NetworkCommands {
         }
     }
 
-    /** Returns the named shapes of partitions, without the prefix "partition-". */
+    /** Returns the names of the predefined partitions, without the prefix "partition-". */
     public static List<String> partitions() {
         return Stream.of(FaultKind.values())
                 .map(FaultKind::label)
@@ -179,7 +179,7 @@ public final class NetworkCommands {
             int number = digits.matches("[0-9]{1,8}") ? Integer.parseInt(digits) : 0;
             if (number < min || number > max) {
                 throw new UsageException(
-                        "invalid amount '" + amount + "'; write " + min + " to " + max);
+                        "invalid amount '" + amount + "'; use a number from " + min + " to " + max);
             }
             return number;
         }

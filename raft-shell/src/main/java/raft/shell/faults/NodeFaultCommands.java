@@ -22,7 +22,7 @@ public final class NodeFaultCommands {
         @Parameters(
                 index = "0",
                 paramLabel = "NODE",
-                description = "nodes, separated by commas, or leader")
+                description = "comma-separated nodes, or 'leader'")
         String nodes = "";
 
         abstract FaultAction action(List<String> node);
@@ -80,7 +80,7 @@ public final class NodeFaultCommands {
         @Parameters(
                 index = "0",
                 paramLabel = "NODE|all",
-                description = "nodes, separated by commas, or all")
+                description = "comma-separated nodes, or 'all'")
         String nodes = "";
 
         @Override
@@ -130,14 +130,14 @@ public final class NodeFaultCommands {
         @Parameters(
                 index = "0",
                 paramLabel = "NODE",
-                description = "nodes, separated by commas, or leader")
+                description = "comma-separated nodes, or 'leader'")
         String word = "";
 
         @Parameters(
                 index = "1..*",
                 arity = "1..*",
                 paramLabel = "OFFSET|RATE|reset",
-                description = "+5s or -200ms; rate 0.5 to 2; or reset")
+                description = "an offset such as +5s, 'rate R' (0.5 to 2), or 'reset'")
         List<String> how = List.of();
 
         @Override
@@ -226,8 +226,8 @@ public final class NodeFaultCommands {
                 "  log-end BYTES    the log's last BYTES become zeros",
                 "  log-missing      the log is deleted",
                 "",
-                "After 'power', the node is down until you 'start' it. The last four kill the node,"
-                        + " damage its log, and start it again.",
+                "After 'power', the node is down until you 'start' it. The faults bit-flip, log-end"
+                        + " and log-missing kill the node, damage its log, and start it again.",
                 "",
                 "Examples:",
                 "  disk n1 full",
@@ -249,7 +249,7 @@ public final class NodeFaultCommands {
         @Parameters(
                 index = "0",
                 paramLabel = "NODE",
-                description = "nodes, separated by commas, or leader")
+                description = "comma-separated nodes, or 'leader'")
         String word = "";
 
         @Parameters(

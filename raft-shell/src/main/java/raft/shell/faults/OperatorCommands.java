@@ -75,7 +75,7 @@ public final class OperatorCommands {
         @Parameters(
                 index = "0",
                 paramLabel = "NODE",
-                description = "nodes, separated by commas, or leader")
+                description = "comma-separated nodes, or 'leader'")
         String word = "";
 
         @Override
@@ -130,7 +130,7 @@ public final class OperatorCommands {
                 return 0;
             }
             if (word == null || !List.of("add", "remove", "replace").contains(what)) {
-                throw new UsageException("write 'members add', 'remove' or 'replace' and a node");
+                throw new UsageException("expected 'members add|remove|replace NODE'");
             }
             // A node to add may be unknown to the cluster so far.
             String node = what.equals("add") ? word : node(word);

@@ -52,7 +52,8 @@ import java.util.stream.Stream;
 /**
  * {@code ./raft check}: checks recorded histories.
  *
- * <p>The exit status of several histories is the worst of them, see {@link ExitStatus#worse}.
+ * <p>With several histories, the command returns the worst exit status, see {@link
+ * ExitStatus#worse}.
  */
 @Command(
         name = "check",
@@ -86,7 +87,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             names = "--model",
             paramLabel = "MODEL",
             completionCandidates = Candidates.ModelNames.class,
-            description = "register, queue, … or your class (default: as recorded)")
+            description = "register, queue, … or your class (default: named in file)")
     private @Nullable String modelName;
 
     @Option(
@@ -108,7 +109,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             paramLabel = "SIZE",
             defaultValue = "1g",
             converter = SizeOption.class,
-            description = "memory for the search (default: 1g)")
+            description = "memory for the check (default: 1g)")
     private long memoryBytes;
 
     @Option(names = "--show-order", description = "if the history is valid, print a linearization")
@@ -184,7 +185,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         return new RunList(session == null ? Home.histories() : session.histories());
     }
 
-    /** Returns the folder of the run with this name, unless the name is a file or a folder. */
+    /** Resolves a name as a file or folder, or else as the name of a run. */
     private Path found(String name) {
         Path path = Path.of(name);
         if (name.equals("-") || Files.exists(path)) {
@@ -352,7 +353,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             }
         }
         if (!result.order().isEmpty()) {
-            out.println("  an order that explains it:");
+            out.println("  an order of the operations that explains all answers:");
             for (HistoryEvent event : result.order()) {
                 out.println("    " + EventLine.of(event));
             }

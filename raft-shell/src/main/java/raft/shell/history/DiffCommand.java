@@ -58,7 +58,7 @@ final class DiffCommand implements Callable<Integer> {
                 return 0;
             }
             PrintWriter out = histories.out();
-            table(out, "parameters that differ", parameters);
+            table(out, "parameters that differ, and the verdict", parameters);
             table(out, "numbers", numbers);
             out.println();
             out.println(words(diff));
@@ -146,16 +146,16 @@ final class DiffCommand implements Callable<Integer> {
             return "the histories are the same, to the nanosecond";
         }
         if (diff.same()) {
-            return "the histories are the same except for times, which differ from event "
+            return "the histories differ only in their times, starting at event "
                     + diff.sameTimes();
         }
         return "the first "
                 + diff.sameEvents()
-                + " events are the same (of "
+                + " events are the same (the histories have "
                 + diff.leftEvents()
                 + " and "
                 + diff.rightEvents()
-                + "), then:";
+                + " events); next come:";
     }
 
     private void show(PrintWriter out, String mark, HistoryIndex history, int from) {

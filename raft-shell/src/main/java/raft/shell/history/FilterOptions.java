@@ -60,7 +60,7 @@ final class FilterOptions {
     @Option(
             names = "--node",
             paramLabel = "NODE",
-            description = "only requests to this node and its answers")
+            description = "only requests to and answers from this node")
     private @Nullable String node;
 
     /** Returns the filter, or fails with bad usage. */

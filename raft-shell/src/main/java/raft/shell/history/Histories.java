@@ -26,7 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** Shared by all commands on recorded runs: finds a run by name and prints answers. */
+/** Shared by all commands on recorded runs: finds a run by name and prints the command's output. */
 public final class Histories implements InSession {
     private static final int WIDTH = 80;
 
@@ -95,7 +95,8 @@ public final class Histories implements InSession {
     }
 
     /**
-     * Returns the run's folder or the history file that the user names.
+     * Returns the folder of the run that {@code word} names. If {@code word} names a history file,
+     * returns that file.
      *
      * <p>In a shell with a cluster, "latest" is the shell's own run, not a newer run of another
      * process.
@@ -115,7 +116,7 @@ public final class Histories implements InSession {
     }
 
     /**
-     * Returns the nodes' log lines between two times; none if the word names a history file.
+     * Returns the nodes' log lines between two times; none if {@code word} names a history file.
      *
      * @param word names the run
      */
@@ -127,7 +128,7 @@ public final class Histories implements InSession {
                 : List.of();
     }
 
-    /** Prints a node's log line between events. */
+    /** Prints a line of a node's log as part of a list of history events. */
     void print(NodeLogLines.Line line) {
         out().println(
                         ListCommand.cut(
@@ -141,7 +142,10 @@ public final class Histories implements InSession {
                                 width()));
     }
 
-    /** Returns the history in a run's folder, or the file itself. */
+    /**
+     * Returns the history file in the run folder {@code found}, or {@code found} itself if it is
+     * not a folder.
+     */
     public static Path file(Path found) {
         return Files.isDirectory(found) ? found.resolve("history.jsonl") : found;
     }

@@ -26,11 +26,12 @@ import java.util.stream.Collectors;
 
 /** Reads and checks one history file. The time budget covers both steps. */
 public final class HistoryCheck {
-    /** Memory for the events per byte of the unpacked file, roughly. */
+    /** Each byte of the uncompressed file takes roughly this many bytes of heap once parsed. */
     private static final int HEAP_PER_BYTE = 5;
 
     /**
-     * If the events need more than this multiple of the memory budget, they are checked in parts.
+     * If the events need more than this multiple of the search's memory budget, they are checked in
+     * parts.
      */
     private static final int EVENTS_PER_SEARCH_BYTE = 4;
 
@@ -61,7 +62,7 @@ public final class HistoryCheck {
      *
      * @param model name of the model, or "" if the file could not be read far enough
      * @param seconds real time for reading and checking
-     * @param order an order that explains a valid history, if requested
+     * @param order a linearization of the operations, if one was requested and the history is valid
      */
     public record Result(Verdict verdict, String model, double seconds, List<HistoryEvent> order) {}
 
@@ -200,7 +201,10 @@ public final class HistoryCheck {
         return Models.named(header.model());
     }
 
-    /** Returns the recorded model, or a faster equivalent; see {@link Models#narrowest}. */
+    /**
+     * Returns the model that the history's header names, or a faster equivalent; see {@link
+     * Models#narrowest}.
+     */
     public static Model model(History history) {
         return narrowest(Models.named(history.header().model()), history);
     }

@@ -58,14 +58,14 @@ final class ImportCommand implements Callable<Integer> {
             names = "--model",
             paramLabel = "MODEL",
             completionCandidates = Candidates.ModelNames.class,
-            description = "check against this model (default: as recorded)")
+            description = "check against this model (default: detected)")
     private @Nullable String model;
 
     @Option(
             names = "--name",
             defaultValue = "imported",
             paramLabel = "TEXT",
-            description = "subfolder of the store for the run (default: imported)")
+            description = "save in this subfolder of --store (default: imported)")
     private String name = "imported";
 
     @Option(

@@ -35,7 +35,7 @@ public final class ListCommand implements Callable<Integer> {
                             Stream.of(RunSummary.UNFINISHED, RunSummary.UNREADABLE))
                     .toList();
 
-    /** The verdicts, for completion. */
+    /** The verdicts, for tab completion. */
     static final class Verdicts implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
@@ -60,7 +60,7 @@ public final class ListCommand implements Callable<Integer> {
     @Option(
             names = "--cluster",
             paramLabel = "docker|sim",
-            description = "only runs in Docker or in the simulation")
+            description = "list only runs on this kind of cluster")
     private @Nullable ClusterKind cluster;
 
     @Option(
@@ -175,7 +175,7 @@ public final class ListCommand implements Callable<Integer> {
         return seconds <= 0 ? "-" : String.format(Locale.ROOT, "%.0f s", seconds);
     }
 
-    /** Cuts the start of a long name, because only the end differs between runs. */
+    /** Cuts the start of a long name, because names usually differ at the end. */
     private static String lastPart(String name, int width) {
         return name.length() <= width ? name : "…" + name.substring(name.length() - width + 1);
     }

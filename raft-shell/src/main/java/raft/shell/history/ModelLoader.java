@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Finds a model by name: one of {@link Models}, or one that a class of the user supplies. */
+/** Finds a model by name: one of {@link Models}, or a model from the user's own class. */
 final class ModelLoader {
     private ModelLoader() {}
 
@@ -56,7 +56,7 @@ final class ModelLoader {
                     "cannot find the class "
                             + name
                             + (path.isEmpty() ? "; name its jar with --model-path" : " at " + path)
-                            + "; models by name are "
+                            + "; the built-in models are "
                             + String.join(", ", Models.names()),
                     e);
         } catch (ReflectiveOperationException | LinkageError e) {

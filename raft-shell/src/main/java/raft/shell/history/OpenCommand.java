@@ -36,14 +36,14 @@ final class OpenCommand implements Callable<Integer> {
             names = "--since",
             paramLabel = "DURATION",
             converter = DurationOption.class,
-            description = "only after this time in the run; useful for very long runs")
+            description = "start the report at this time; useful for very long runs")
     private Duration since = Duration.ZERO;
 
     @Option(
             names = "--until",
             paramLabel = "DURATION",
             converter = DurationOption.class,
-            description = "only before this time in the run")
+            description = "end the report at this time in the run")
     private @Nullable Duration until;
 
     @Option(

@@ -19,7 +19,7 @@ import java.util.concurrent.CountDownLatch;
         mixinStandardHelpOptions = true,
         header = "Browse all runs in a web browser",
         description = {
-            "Start a web server for all recorded runs: searchable, with verdicts and trends.",
+            "Start a web server to search all recorded runs and see verdicts and trends.",
             "Only this machine can reach it. Ctrl-C stops it."
         },
         footer = {"Example: raft serve --port 8080"})

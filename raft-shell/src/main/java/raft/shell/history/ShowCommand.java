@@ -82,7 +82,8 @@ final class ShowCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (page == 0 || count < 0) {
-            throw histories.usage("--page starts at 1 (or -1 from the end), --count at 0");
+            throw histories.usage(
+                    "--page starts at 1 (-1 is the last page); --count must not be negative");
         }
         if (stats && timeline) {
             throw histories.usage("choose --stats or --timeline, not both");

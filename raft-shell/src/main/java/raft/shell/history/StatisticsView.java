@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** A history in numbers: outcomes, latencies, errors, gaps, faults. */
+/**
+ * Prints the statistics of a history: outcomes, latencies, errors, periods without a successful
+ * request, and faults.
+ */
 final class StatisticsView {
     private final Histories histories;
 
@@ -40,8 +43,8 @@ final class StatisticsView {
         int width = histories.width();
         out.printf(
                 Locale.ROOT,
-                "%d operations by %d clients on %d keys in %.1f s, %.0f per second, %.0f %%"
-                        + " concurrent%n",
+                "%d operations by %d processes on %d keys in %.1f s, %.0f per second, %.0f %%"
+                        + " overlap%n",
                 statistics.operations(),
                 statistics.processCount(),
                 statistics.keyCount(),

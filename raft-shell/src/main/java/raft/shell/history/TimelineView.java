@@ -21,7 +21,7 @@ final class TimelineView {
     private final String run;
 
     /**
-     * @param run as the user named it, to find the nodes' logs
+     * @param run the run's name as the user typed it; used to find the nodes' logs
      */
     TimelineView(Histories histories, String run) {
         this.histories = histories;
@@ -70,7 +70,7 @@ final class TimelineView {
                     .println(
                             "  nodes logged "
                                     + lines.size()
-                                    + " lines; choose a shorter time, or run 'history show"
+                                    + " lines; narrow --since and --until, or run 'history show"
                                     + " --logs'");
         }
     }

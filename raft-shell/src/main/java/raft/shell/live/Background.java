@@ -13,8 +13,8 @@ import java.util.TreeSet;
 /**
  * A workload that runs in the background while the user does other things.
  *
- * <p>Its keys have its name as a prefix, for example "queue/3", so that they differ from the user's
- * keys. Only the cluster's owner thread may use it.
+ * <p>Each key starts with the workload's name, for example "queue/3", so that it differs from the
+ * user's keys. Only the owner thread of {@link LiveCluster} may use this class.
  */
 final class Background {
     private final Workload workload;

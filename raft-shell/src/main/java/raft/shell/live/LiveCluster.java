@@ -178,7 +178,7 @@ public final class LiveCluster implements AutoCloseable {
         return speed;
     }
 
-    /** Returns the cluster's time of {@link #latest}, in nanoseconds. */
+    /** Returns the last known time on the cluster's clock, in nanoseconds. */
     public long seenNanos() {
         return seenNanos;
     }
@@ -526,7 +526,7 @@ public final class LiveCluster implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            announce.accept("the connection to the cluster failed: " + e);
+            announce.accept("the shell can no longer control the cluster: " + e);
         } finally {
             ended = true;
             recorder.close();
@@ -884,7 +884,7 @@ public final class LiveCluster implements AutoCloseable {
             }
             for (Moment.Change change : moment.changes()) {
                 if (moment.restarts(change.node())) {
-                    // A program keeps its old role until it restarts, but it did not step down.
+                    // A restart resets a program's role. Do not announce that as stepping down.
                     if (change.field().equals("state")) {
                         announce.accept(change.node() + " restarted");
                     }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Reports what changed between two status requests to all nodes.
+ * Compares the status of each node with its previous status, and reports the changes.
  *
  * <p>A node counts as silent after two missing answers, because on a busy machine one answer may be
  * late. Not thread-safe.
@@ -59,8 +59,8 @@ final class Observer {
     }
 
     /**
-     * Reports once that several nodes claim to be leader. The old leader steps down so soon after a
-     * partition that a user would miss this in 'status'.
+     * Returns a line if several nodes claim to be leader, unless the previous call saw the same
+     * claims. After a partition this state is so brief that a user would miss it in 'status'.
      *
      * @param leaders the term of each node that claims to be leader
      */

@@ -22,9 +22,9 @@ import java.util.function.Consumer;
 /**
  * Records the history of a cluster that a user drives, in memory and in the run's folder.
  *
- * <p>As in a test, an invocation is recorded before the request is sent, a completion after it has
- * arrived. If the file cannot be written, the user is told once and the session continues. Only the
- * cluster's owner thread may use a recorder.
+ * <p>As in a test, an invocation is recorded before the request is sent, and a completion after the
+ * answer has arrived. If the file cannot be written, the user is told once and the session
+ * continues. Only the cluster's owner thread may use a recorder.
  */
 final class Recorder {
     private final Path file;

@@ -34,11 +34,15 @@ public final class Session implements AutoCloseable {
      *
      * @param command starts the same cluster again
      * @param bug id of the planted bug that its nodes have
-     * @param program the option {@code --bin} with a space before it; "" for our own node
+     * @param program the option {@code --bin} and its value, with a leading space; "" for our own
+     *     node
      */
     public record Origin(String command, @Nullable String bug, String program) {}
 
-    /** A moment saved by 'branch': all decisions, and the number of the current event. */
+    /**
+     * A moment saved by 'branch': all requests to the simulation ({@link Decision}), and the number
+     * of the current event.
+     */
     public record Kept(List<Decision> decisions, long event) {
         public Kept {
             decisions = List.copyOf(decisions);
@@ -160,7 +164,7 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster and its recording. Stops the previous cluster first.
+     * Starts a cluster and its recording. Calls {@link #down} first.
      *
      * @param kind "docker", "sim" or "bin"
      * @param speed simulated seconds per second
@@ -234,7 +238,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /** Stops the cluster, if one is up. This also ends its faults. */
+    /** Stops the current cluster, if any. A cluster opened with 'attach' keeps running. */
     public void down() {
         LiveCluster up = cluster;
         String bug = origin == null ? null : origin.bug();

@@ -13,7 +13,7 @@ public record Tally(
     public String words() {
         return ok
                 + " ok"
-                + (unequal > 0 ? ", " + unequal + " not equal" : "")
+                + (unequal > 0 ? ", " + unequal + " cas mismatched" : "")
                 + (failed > 0 ? ", " + failed + " failed" : "")
                 + (unknown > 0 ? ", " + unknown + " unknown" : "");
     }

@@ -1,8 +1,9 @@
 /**
- * A cluster that a user drives by hand: its owner thread, the recorded history and the active
- * faults.
+ * A cluster that a user drives by hand: the thread that runs it, the recorded history and the
+ * active faults.
  *
- * <p>Must not know: commands. Read first: {@link raft.shell.live.LiveCluster}.
+ * <p>This package must not depend on commands. Start reading at {@link
+ * raft.shell.live.LiveCluster}.
  */
 @NullMarked
 package raft.shell.live;

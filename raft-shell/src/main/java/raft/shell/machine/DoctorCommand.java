@@ -136,7 +136,7 @@ public final class DoctorCommand implements Callable<Integer> {
                                         "chromium",
                                         State.MISSING,
                                         false,
-                                        "not found; tests of pages in a browser are skipped",
+                                        "not found; the lab's own browser tests are skipped",
                                         "apt-get install chromium"));
     }
 

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 /**
  * Completes commands, options and their values.
  *
- * <p>The values of an argument are its {@code completionCandidates}, files if it is a path, or the
- * names registered for its label, such as NODE, KEY or RUN.
+ * <p>If an argument has {@code completionCandidates}, those are offered. For a path, file names are
+ * offered. Otherwise the argument's label, such as NODE, KEY or RUN, decides what is offered.
  */
 public final class Completions implements Completer {
     private final CommandLine tree;
@@ -67,7 +67,7 @@ public final class Completions implements Completer {
         }
     }
 
-    /** A name and its description, or null if the name needs none. */
+    /** A name to offer, with an optional description. */
     public record Named(String name, @org.jspecify.annotations.Nullable String words) {}
 
     /**
@@ -160,7 +160,7 @@ public final class Completions implements Completer {
             return;
         }
         if (label.matches("[a-z]+|EIO")) {
-            // A label in lower case is a fixed word, for example "log".
+            // A label such as "log" or "EIO" is the very word that the user types.
             found.add(new Named(label, null));
             return;
         }
@@ -176,7 +176,10 @@ public final class Completions implements Completer {
         }
     }
 
-    /** Adds the files whose path starts with a text; folders end with a slash. */
+    /**
+     * Adds all entries of the folder that {@code begun} names up to its last slash. Names of
+     * folders end with a slash.
+     */
     private static void files(String begun, List<Named> found) {
         String folder = begun.substring(0, begun.lastIndexOf('/') + 1);
         try (Stream<Path> all = Files.list(Path.of(folder.isEmpty() ? "." : folder))) {

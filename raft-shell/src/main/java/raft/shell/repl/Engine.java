@@ -25,8 +25,8 @@ public final class Engine {
     private boolean leaving;
 
     /**
-     * @param tree takes a line's first word and creates the commands for that line. Each line gets
-     *     new ones, because a command keeps its parsed arguments.
+     * @param tree takes a command's first word and creates the picocli parser for that command. A
+     *     parser is never reused, because it keeps the parsed arguments.
      */
     public Engine(
             Function<String, CommandLine> tree, Session session, PrintWriter out, PrintWriter err) {

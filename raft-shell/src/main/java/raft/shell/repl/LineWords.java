@@ -9,7 +9,7 @@ import java.util.List;
  * Splits a line into words, like a simple Unix shell.
  *
  * <p>Words are separated by spaces, commands by ';'. Quotes and backslashes work as usual. A '#'
- * starts a comment only if it is a word of its own, because #41 is an event.
+ * starts a comment only if it is a word of its own, because users write event numbers such as #41.
  */
 public final class LineWords {
     /** A word and its position in the line. */
@@ -40,7 +40,8 @@ public final class LineWords {
     /**
      * Returns all words, including ";".
      *
-     * @param strict whether to refuse an open quote; otherwise it reaches to the end of the line
+     * @param strict whether a missing closing quote is an error; if not, the quoted text runs to
+     *     the end of the line
      */
     public static List<Word> words(String line, boolean strict) {
         List<Word> words = new ArrayList<>();

@@ -69,9 +69,9 @@ public final class Repl {
     private volatile PrintWriter answers;
 
     /**
-     * @param tree takes a line's first word and creates the commands for that line; "" creates all
-     *     commands
-     * @param names values for completion, by the label of an argument
+     * @param tree takes the first word of a line and creates the command tree that can run the
+     *     line; for "", it creates the tree of all commands
+     * @param names maps the label of an argument, such as "NODE", to the values that Tab offers
      * @param historyFile keeps the typed lines for later sessions; null to forget them
      */
     public Repl(
@@ -90,7 +90,7 @@ public final class Repl {
     }
 
     /**
-     * Sets lines to print above the first prompt.
+     * Sets lines to print once, after the shell has started.
      *
      * @param lines is called in the background, so it may be slow
      */
@@ -147,7 +147,8 @@ public final class Repl {
                 .start(() -> news.get().forEach(session::announce));
         try {
             while (!engine.isLeaving()) {
-                // JLine misses a resize while a command runs. It would then draw over the output.
+                // JLine misses a resize while a command runs. Update the size here, so that JLine
+                // does not draw over the output.
                 Status.getExistingStatus(terminal).ifPresent(Status::resize);
                 String line;
                 try {
@@ -348,7 +349,7 @@ public final class Repl {
             try {
                 Thread.sleep(STATUS_EVERY_MILLIS);
                 if (!reader.isReading()) {
-                    // The running command may have erased the line.
+                    // The running command may have erased the status line.
                     shown = "";
                     continue;
                 }
@@ -360,7 +361,7 @@ public final class Repl {
             } catch (InterruptedException e) {
                 return;
             } catch (RuntimeException e) {
-                // The user pressed Enter at this moment; draw it next time.
+                // The user pressed Enter at this moment; draw the status line next time.
                 shown = "";
             }
         }
@@ -396,7 +397,7 @@ public final class Repl {
                         : " | " + leader.node() + " is leader in term " + leader.term());
         long silent = up.latest().stream().filter(node -> !node.reachable()).count();
         if (silent > 0) {
-            text.append(" | ").append(silent).append(" silent");
+            text.append(" | silent nodes: ").append(silent);
         }
         List<FaultInForce> faults = up.faults();
         text.append(

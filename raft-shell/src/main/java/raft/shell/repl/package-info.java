@@ -1,7 +1,8 @@
 /**
  * Reads and runs lines, from the prompt on a terminal or from a script.
  *
- * <p>Must not know: what the commands do. Read first: {@link raft.shell.repl.Engine}.
+ * <p>This package must not know what the commands do. Start reading at {@link
+ * raft.shell.repl.Engine}.
  */
 @NullMarked
 package raft.shell.repl;

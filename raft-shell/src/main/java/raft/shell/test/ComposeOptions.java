@@ -42,16 +42,16 @@ final class ComposeOptions {
             names = "--port",
             paramLabel = "N",
             description =
-                    "with --compose: container port for clients (default: the first under ports or"
-                            + " expose)")
+                    "with --compose: container port for clients (default: the first in 'ports' or"
+                            + " 'expose')")
     @Nullable Integer port;
 
     @Option(
             names = "--leader",
             paramLabel = "URL|COMMAND",
             description =
-                    "with --compose: asks whether the node at {address} (host:port) leads; status"
-                            + " 200 or exit status 0 means yes")
+                    "with --compose: asks if a node leads (yes: HTTP 200 or exit status 0);"
+                            + " {address} becomes its host:port")
     @Nullable String leader;
 
     private @Nullable ComposedSystem system;

@@ -52,7 +52,7 @@ final class ContainerOptions {
         return startup == null ? with : with.withStartupTimeout(startup.toMillis());
     }
 
-    /** Returns the options for a command that repeats the run. */
+    /** Returns these options as command-line arguments, for the command that repeats the run. */
     List<String> words() {
         List<String> words = new ArrayList<>();
         environment.forEach(

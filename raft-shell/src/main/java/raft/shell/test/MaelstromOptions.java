@@ -25,7 +25,7 @@ final class MaelstromOptions {
     @Option(names = "--nemesis", hidden = true)
     @Nullable String nemesis;
 
-    /** Delay of each message between nodes, in milliseconds. */
+    /** Delay of each message between nodes, in milliseconds. Ignored in virtual time. */
     @Option(names = "--latency", hidden = true)
     int latencyMillis;
 
@@ -90,7 +90,7 @@ final class MaelstromOptions {
     /**
      * Number of clients.
      *
-     * @param perNode whether the number is per node, written 2n
+     * @param perNode whether {@code count} is per node: "2n" means two clients per node
      */
     record Concurrency(int count, boolean perNode) {
         int of(int nodes) {

@@ -64,7 +64,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
             "  ./raft nightly --cluster sim --faults none,all --nodes 3,5 --budget 20m",
             "  ./raft nightly --workload counter:keys=1,hot=80 --workload queue --rounds 1",
             "  ./raft nightly --faults partition+kill --shard 1/3     first of three machines",
-            "  ./raft nightly --budget 8h --on swarm                  all machines of a Swarm"
+            "  ./raft nightly --budget 8h --on swarm                  on a Docker Swarm"
         })
 public final class NightlyCommand implements Callable<Integer> {
     /** {@code --score} uses 1/16 of the budget. */
@@ -82,7 +82,7 @@ public final class NightlyCommand implements Callable<Integer> {
             names = {"-w", "--workload"},
             paramLabel = "WORKLOAD[:K=V]",
             completionCandidates = Candidates.WorkloadNames.class,
-            description = "what clients do (default: all workloads)")
+            description = "what clients do; K=V sets an option (default: all workloads)")
     private List<String> workloadLists = Workloads.names();
 
     @Option(
@@ -99,7 +99,8 @@ public final class NightlyCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "docker|sim",
             description =
-                    "Docker, simulation or both (default: all that work here; with --on: sim)")
+                    "Docker, simulation or both (default: both if Docker runs, else sim; with --on:"
+                            + " sim)")
     private List<ClusterKind> clusters = List.of();
 
     @Option(
@@ -145,8 +146,8 @@ public final class NightlyCommand implements Callable<Integer> {
             paramLabel = "ID",
             completionCandidates = Candidates.Bugs.class,
             description =
-                    "planted bug that must be found first, to prove that the lab works; or none"
-                            + " (default: L1 in Docker, C6 in the simulation)")
+                    "planted bug that the lab must find before the tests, to prove that it works;"
+                            + " 'none' skips this (default: L1 in Docker, C6 in the simulation)")
     private String canary = "auto";
 
     @Option(
@@ -227,7 +228,7 @@ public final class NightlyCommand implements Callable<Integer> {
 
     /**
      * Returns options that all shards need in addition to the user's. All shards must use the same
-     * seed. They default to the simulation, which needs no Docker engine.
+     * seed. By default, shards use the simulation, which needs no Docker engine.
      */
     private List<String> sharedOptions() {
         List<String> more = new ArrayList<>();
@@ -390,7 +391,7 @@ public final class NightlyCommand implements Callable<Integer> {
                         .start();
         running = process;
         if (stop.get()) {
-            // Ctrl-C came before the process was known to the hook.
+            // Ctrl-C came before this process was stored, so the shutdown hook could not end it.
             process.destroy();
         }
         try (var out = process.inputReader()) {

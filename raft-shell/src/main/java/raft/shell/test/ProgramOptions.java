@@ -57,7 +57,7 @@ public final class ProgramOptions {
         return found;
     }
 
-    /** Starts the program once and asks for its abilities. */
+    /** Starts the program once and asks what it supports, for example virtual time. */
     public Abilities contact(List<String> nodes) throws IOException, InterruptedException {
         abilities = Contact.with(program(), nodes);
         return abilities;
@@ -80,9 +80,9 @@ public final class ProgramOptions {
         if (!contact(List.of("n1", "n2", "n3")).steps()) {
             throw new UsageException(
                     program().name()
-                            + " runs in real time, so a seed cannot repeat its runs; test it with"
-                            + " './raft test --bin' and look at a run with './raft why' or in its"
-                            + " report.html, or add virtual time (docs/programs.md)");
+                            + " runs in real time, so a seed cannot repeat its runs; add virtual"
+                            + " time (docs/programs.md), or use './raft test --bin'. Then './raft"
+                            + " why' and report.html show what happened in the run");
         }
         return new ProgramRuns(program(), abilities);
     }
@@ -114,12 +114,15 @@ public final class ProgramOptions {
         bin = bin == null ? Path.of(program) : bin;
     }
 
-    /** Returns the option for a command that repeats the run, or "". */
+    /** Returns " --bin PROGRAM" for the command that repeats the run, or "" without --bin. */
     public String words() {
         return bin == null ? "" : " --bin " + ShortPath.quoted(bin.toString());
     }
 
-    /** Returns the option that repeats a cluster size, or "" if the seed chooses the size. */
+    /**
+     * Returns " --nodes N" for the command that repeats the run. Returns "" without --bin, or if
+     * {@code nodes} is 0 (the seed chooses the size).
+     */
     public String nodeWords(int nodes) {
         return bin == null || nodes == 0 ? "" : " --nodes " + nodes;
     }

@@ -26,10 +26,10 @@ import java.util.function.Consumer;
 
 /** The part of {@code test} that runs a program of the user. */
 public final class ProgramTest {
-    /** Kind of cluster in results. */
+    /** The name that a run's results use for a cluster of programs. */
     public static final String KIND = "bin";
 
-    /** Shortest timeout in real time, as in Maelstrom. */
+    /** Minimum client timeout if the program runs in real time, as in Maelstrom. */
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
 
     /** Length of a trial run that is done twice, to check that a seed repeats the run. */
@@ -79,7 +79,8 @@ public final class ProgramTest {
     }
 
     /**
-     * Checks the chapter and all earlier ones. After a failure, {@link #saved} returns its run.
+     * Checks the chapter and all earlier ones. After a failure, {@link #saved} returns the failed
+     * run.
      *
      * @param out receives the lines to print
      * @return the first failure, or null if the program passes
@@ -91,7 +92,7 @@ public final class ProgramTest {
         if (!abilities.steps()) {
             throw new IOException(
                     options.program().name()
-                            + " does not get its time from the lab, which the course needs; begin"
+                            + " must get its time from the lab to take the course; begin"
                             + " with a starter kit, see docs/course/README.md");
         }
         Course.Failure failure = Course.firstFailure(options.program(), abilities, last, out);
@@ -120,7 +121,7 @@ public final class ProgramTest {
 
     /** Returns the names of the nodes. */
     List<String> nodes(int count) {
-        // The names in a saved plan may start at n0.
+        // Take the names from the saved fault plan, because they may start at n0 instead of n1.
         return saved == null || saved.plan().faults().isEmpty()
                 ? maelstrom.nodes(count)
                 : saved.plan().faults().getFirst().order().stream().sorted().toList();
@@ -191,7 +192,7 @@ public final class ProgramTest {
     }
 
     /**
-     * Returns commands that repeat a failed run, one per line.
+     * Returns lines that tell the user how to repeat a failed run and, if possible, shrink it.
      *
      * @param file the run's scenario
      */
@@ -200,9 +201,9 @@ public final class ProgramTest {
                 "./raft test" + options.words() + chapter() + " --replay " + file + arguments();
         return options.abilities().steps()
                 ? List.of(
-                        "Repeat it, also after a change of the program: " + again,
+                        "Repeat it, even after changing the program: " + again,
                         "Make it smaller: ./raft sim shrink " + file + options.words())
-                : List.of("Repeat its faults, also after a change of the program: " + again);
+                : List.of("Repeat its faults, even after changing the program: " + again);
     }
 
     /** Returns advice on how to test more after a valid run, or "". It may have several lines. */

@@ -94,7 +94,7 @@ final class ShardOptions {
     @Option(
             names = "--image",
             paramLabel = "IMAGE",
-            description = "image with the lab for --on (default: raftlab/lab:VERSION)")
+            description = "Docker image that --on runs (default: raftlab/lab:VERSION)")
     private @Nullable String image;
 
     @Option(names = "--dry-run", description = "print what --on would start")
@@ -103,7 +103,7 @@ final class ShardOptions {
     @Option(
             names = "--print-results",
             description =
-                    "for shards of --on: print the results into the job's log, which --merge"
+                    "append the results to the output, in a form that --merge"
                             + " can read, and always exit with 0")
     private boolean printResults;
 
@@ -175,7 +175,8 @@ final class ShardOptions {
                                 + " needs --dry-run: it prints a job file for you to submit");
             }
             if (scheduler == Scheduler.KUBERNETES && withEngine) {
-                throw usage("pods have no Docker engine: use --cluster sim, or --on swarm");
+                throw usage(
+                        "Kubernetes pods have no Docker engine: use --cluster sim, or --on swarm");
             }
             print(scheduler, more);
             return ExitStatus.VALID;
@@ -282,7 +283,7 @@ final class ShardOptions {
         int count = shards == null ? Math.min(SHARDS, shardsMax) : shards;
         boolean github = scheduler == Scheduler.GITHUB;
         String options = shellWords(arguments(List.of()));
-        // Each night needs its own seeds, and all shards of a night need the same.
+        // Each run of the workflow needs a new seed, which all its shards share.
         String seed = isGiven("--seed") ? "" : " --seed ${{ github.run_number }}000000";
         String part = (github ? "${{ matrix.shard }}/" : "$(JOB_COMPLETION_INDEX)/") + count;
         String arguments =

@@ -51,7 +51,10 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
-/** {@code ./raft sim}: searches, replays and shrinks simulated runs, and measures the score. */
+/**
+ * {@code ./raft sim}: searches, replays and shrinks simulated runs, and counts the planted bugs
+ * found.
+ */
 @Command(
         name = "sim",
         mixinStandardHelpOptions = true,
@@ -222,7 +225,7 @@ public final class SimCommand implements Runnable {
 
         @Option(
                 names = "--check",
-                description = "run it three times, once in another JVM, and compare all events")
+                description = "repeat the run and check that all events are the same")
         boolean check;
 
         @Spec
@@ -239,7 +242,9 @@ public final class SimCommand implements Runnable {
             print(out, chosen.programs.isGiven() ? ProgramRuns.words(scenario) : scenario.words());
             if (check) {
                 String difference = SelfCheck.check(scenario, chosen.code(spec));
-                print(out, difference.isEmpty() ? "the same, event by event" : difference);
+                print(
+                        out,
+                        difference.isEmpty() ? "the repeated run had the same events" : difference);
                 return difference.isEmpty() ? ExitStatus.VALID : ExitStatus.VIOLATION;
             }
             NodeCode code = chosen.code(spec);
@@ -313,7 +318,11 @@ public final class SimCommand implements Runnable {
             if (check) {
                 Journey.Result again = journey.replay(code, moment -> {});
                 boolean same = again.equals(result);
-                print(out, same ? "the same, event by event" : "NOT the same when repeated");
+                print(
+                        out,
+                        same
+                                ? "the repeated run had the same events"
+                                : "the repeated run was NOT the same");
                 if (!same) {
                     return ExitStatus.VIOLATION;
                 }
@@ -330,10 +339,11 @@ public final class SimCommand implements Runnable {
             print(
                     out,
                     result.same()
-                            ? "up to #" + journey.eventCount() + " as it was recorded"
-                            : "up to #"
+                            ? "the replay matches the recording up to event #"
                                     + journey.eventCount()
-                                    + " NOT as it was recorded: the node or the simulation"
+                            : "the replay does NOT match the recording up to event #"
+                                    + journey.eventCount()
+                                    + ": the node or the simulation"
                                     + " has changed");
             if (!result.judgment().words().isEmpty()) {
                 print(out, result.judgment().words());
@@ -419,13 +429,13 @@ public final class SimCommand implements Runnable {
             print(
                     out,
                     difference.isEmpty()
-                            ? "repeated with the same events"
+                            ? "a second run gave the same events"
                             : "a second run gave other events: " + difference);
             print(out, "Repeat it: ./raft sim replay " + file + chosen.words());
             return ExitStatus.VIOLATION;
         }
 
-        /** Saves each step, so that Ctrl-C loses nothing. */
+        /** Saves each smaller scenario, so that Ctrl-C loses nothing. */
         private void save(Scenario smaller) {
             try {
                 ScenarioFile.write(file, smaller);
@@ -441,7 +451,8 @@ public final class SimCommand implements Runnable {
             header = "Measure how many planted bugs are found",
             description = {
                 "Measure how many planted bugs are found, and check that harmless edits of the node"
-                        + " are not reported."
+                    + " are not reported. The columns ops and faults give the size of the shrunk"
+                    + " failing run."
             },
             footer = {
                 "Examples:",
@@ -553,15 +564,17 @@ public final class SimCommand implements Runnable {
             print(
                     out,
                     String.format(
-                                    "detection score: %d of %d bugs caught, %d of %d benign edits"
-                                            + " reported",
+                                    "detection score: %d of %d bugs caught, %d of %d harmless edits"
+                                            + " reported as bugs",
                                     caught, planted, alarms, tried.size() - planted)
                             + (tried.size() == lines.size()
                                     ? ""
-                                    : "; " + (lines.size() - tried.size()) + " not tried")
+                                    : "; edits that could not be tried: "
+                                            + (lines.size() - tried.size()))
                             + (lines.size() == ids.size()
                                     ? ""
-                                    : "; no time was left for " + (ids.size() - lines.size())));
+                                    : "; edits skipped for lack of time: "
+                                            + (ids.size() - lines.size())));
             return caught == planted && alarms == 0 ? ExitStatus.VALID : ExitStatus.VIOLATION;
         }
 

@@ -204,7 +204,7 @@ final class SimRunCommand implements Callable<Integer> {
                             if (stopped.getAndSet(true)) {
                                 System.exit(ExitStatus.FAILURE);
                             }
-                            show("waiting for the last runs; Ctrl-C again ends at once");
+                            show("waiting for the last runs; press Ctrl-C again to quit now");
                         });
         try {
             return Campaign.run(
@@ -260,7 +260,7 @@ final class SimRunCommand implements Callable<Integer> {
         return SimCommand.scenario(seed, seconds * 1000L, workload);
     }
 
-    /** Describes a scenario; disks, clocks and operators matter only for our own node. */
+    /** Describes a scenario. For a user's program, leaves out the settings of our own node. */
     private String words(Scenario scenario) {
         return runs == null ? scenario.words() : ProgramRuns.words(scenario);
     }

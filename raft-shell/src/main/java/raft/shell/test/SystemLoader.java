@@ -54,7 +54,7 @@ public final class SystemLoader {
     /** The system and its settings, for example {@code etcd:reads=serializable}. */
     private static final Pattern FORM = Pattern.compile("(.+?)(?::([^:/]+=.*))?");
 
-    /** The names for completion. */
+    /** The names of the systems, for tab completion. */
     static final class Names implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
@@ -72,8 +72,8 @@ public final class SystemLoader {
     /**
      * Returns the configured system.
      *
-     * @param text {@code NAME[:K=V,…]}; instead of a name, a jar or folder with exactly one {@link
-     *     ServiceLoader} provider of {@link SystemUnderTest}
+     * @param text {@code NAME[:K=V,…]}; NAME may also be the path of a jar or folder with exactly
+     *     one {@link ServiceLoader} provider of {@link SystemUnderTest}
      * @throws IllegalArgumentException with one sentence that says what is wrong
      */
     public static SystemUnderTest load(String text) {

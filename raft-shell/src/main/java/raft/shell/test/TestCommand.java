@@ -202,8 +202,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
 
     int concurrency;
 
-    // Short on purpose: a write hangs if its leader is cut off. To see a stale read, a client must
-    // give up and write through the new leader while the old one still answers reads.
+    // The default is short on purpose. A write hangs if its leader is cut off. To see a stale read,
+    // a client must give up and write through the new leader while the old one still answers reads.
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
@@ -325,7 +325,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     /**
      * Runs the test once. Prints and returns its results.
      *
-     * @throws IOException with one sentence that says what to do
+     * @throws IOException if the test cannot start or cannot be saved; the message is for the user
      */
     private Results run(List<String> members, long chosenSeed, PrintWriter err)
             throws IOException, InterruptedException {
@@ -382,7 +382,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             throw new IOException(
                     "the run's folder cannot be written: "
                             + e.getMessage()
-                            + "; free some space, or choose another one with --store",
+                            + "; free some space, or choose another folder with --store",
                     e);
         }
     }
@@ -534,7 +534,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         }
     }
 
-    /** Returns whether the plan adds a node, which only our own protocol can do. */
+    /** Returns whether the run may add a node. Only nodes that speak our protocol support that. */
     private boolean grows(FaultChoice choice, @Nullable FaultPlan saved, List<String> members) {
         return isOurs()
                 && (saved == null
@@ -597,7 +597,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         return planted;
     }
 
-    /** Merges options that set the same value, for example those of Maelstrom. */
+    /** Fills in defaults, and maps Maelstrom's options to ours. */
     void settle() {
         if (programs.maelstrom.nodeCount != null) {
             nodes = programs.maelstrom.nodeCount;
@@ -628,9 +628,9 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     /**
      * Chooses the faults and the load for another store, unless the user gave them.
      *
-     * <p>Without a leader, our node refuses requests at once, but most stores let them time out.
-     * With ten blocked clients, the load would often drop below half of the usual rate, and the run
-     * would not count as evidence.
+     * <p>While a cluster has no leader, our node refuses requests at once, but most stores let them
+     * time out. The usual ten clients would then often send less than half of the requested rate,
+     * and the run would not count as evidence. So other stores get more clients and a lower rate.
      */
     private void chooseDefaultsOfOtherStores() {
         if (givenFaults == null) {
@@ -702,7 +702,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                         + " --image, --bug or --disk-size");
         require(
                 isOurs() || (image == null && bug == null),
-                "--image and --bug test a Raft node, so you cannot use them with --system");
+                "--system chooses what to test, so you cannot use it with --image or --bug");
         require(
                 !containers.isGiven() || (!simulated && !programs.isGiven()),
                 "--env, --startup and --log-failure need containers, so you cannot use them with"
@@ -740,7 +740,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                 "--disk-size must be between 8m and 1g");
         require(
                 diskBytes == null || !simulated,
-                "--disk-size needs containers; a simulated disk can fill up without it");
+                "--disk-size needs containers; a simulated disk can fill up without this option");
         require(
                 !tls || (isOurs() && image == null && !simulated),
                 "--tls needs our own node in containers, so you cannot use it with --system,"
@@ -847,7 +847,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         command.getCommandSpec().usageMessage().footer(lines.toArray(String[]::new));
     }
 
-    /** Returns the default of {@code --faults}, without those that make no sense for the system. */
+    /** Returns the default faults, except those that the system does not support. */
     private static String usualFaults(@Nullable SystemUnderTest system) {
         List<String> families = new ArrayList<>(List.of(USUAL_FAULTS.split(",")));
         if (system != null) {

@@ -63,7 +63,7 @@ public final class BranchCommands {
                                                         .count()
                                                 + " changes by hand"));
                 if (kept.isEmpty()) {
-                    say("no names yet; 'branch NAME' keeps this moment");
+                    say("no names yet; 'branch NAME' names this moment");
                 }
                 return 0;
             }
@@ -99,8 +99,9 @@ public final class BranchCommands {
             description = "Save the run as a file that repeats it.",
             footer = {
                 "",
-                "A .json file repeats the run exactly. Any other file is a script of your commands,"
-                        + " which you can edit. It lacks the requests of 'workload'.",
+                "A .json file repeats the run exactly. Any other file name gives a script of your"
+                    + " commands, which you can edit. The script omits the requests that 'workload'"
+                    + " sent.",
                 "",
                 "Examples:",
                 "  save found.json          then: ./raft sim replay found.json",
@@ -126,7 +127,7 @@ public final class BranchCommands {
             Session.Origin origin = session().origin();
             lines.add(
                     complete
-                            ? "# Repeats your commands at the same events."
+                            ? "# Repeats each of your commands at the same point in the run."
                             : "# This script " + INCOMPLETE);
             lines.add(origin == null ? "# unknown cluster" : origin.command());
             lines.addAll(cluster().travel(Save::commands));
@@ -197,8 +198,9 @@ public final class BranchCommands {
         }
 
         /**
-         * Returns the line that goes to a place in the run. The event alone is not enough if time
-         * passed after it. The time alone is not enough, because several events can share it.
+         * Returns the line that goes to a place in the run. The line always names the event,
+         * because several events can happen at the same time. If time has passed since that event,
+         * the line also names the time.
          */
         private static String goTo(Travel travel, long event, long nanos) {
             Moment moment = travel.moment(event);

@@ -92,7 +92,9 @@ public final class LoadCommand extends Verb {
     @Option(
             names = "--workload",
             paramLabel = "WORKLOAD",
-            description = "with a seed: what clients do (default: the seed chooses)")
+            description =
+                    "with a seed: what clients do (default: the seed chooses; with --bin:"
+                            + " register)")
     @Nullable String workload;
 
     @Option(
@@ -155,7 +157,10 @@ public final class LoadCommand extends Verb {
                 : program.scenario(seed, nodes, time.toMillis(), programs.workload(workload));
     }
 
-    /** Rejects workloads that the shell's model, "store", cannot check. */
+    /**
+     * Rejects workloads that the shell cannot check. The shell always uses the checker's model
+     * "store".
+     */
     private static Scenario checkable(Scenario scenario) {
         if (!isCheckable(scenario)) {
             throw new UsageException(
@@ -283,8 +288,8 @@ public final class LoadCommand extends Verb {
             say(
                     TextLines.wrap(
                                     "",
-                                    "this happened after the end of the run, where you cannot go;"
-                                            + " './raft sim replay' shows it",
+                                    "this failure was found only after the run, so you cannot step"
+                                            + " to it; './raft sim replay' shows it",
                                     width())
                             .stream()
                             .map(paint::unsure)
@@ -346,7 +351,7 @@ public final class LoadCommand extends Verb {
         sayOrTell(
                 same ? "same" : "different",
                 loaded(journey.options().seed(), journey.decisions(), 0, bugId)
-                        + "; at #"
+                        + "; at event #"
                         + journey.eventCount()
                         + (same
                                 ? ", where it was saved"

@@ -132,7 +132,7 @@ public final class MeddleCommands {
         @Parameters(
                 index = "0",
                 paramLabel = "EVENT",
-                description = "an event from 'pending', 'next', or a link such as n1->n3")
+                description = "a label from 'pending'; or 'next' or n1->n3 for the next message")
         String which = "";
 
         /** Returns the change, or null if it does not apply to events of this sort. */
@@ -222,7 +222,10 @@ public final class MeddleCommands {
                 "  drop d12       an fsync"
             })
     public static final class Drop extends Meddle {
-        /** Keeps the ids of these faults apart from those of 'inject'. */
+        /**
+         * A failed fsync counts as a fault. The ids of such faults start here, so that they differ
+         * from the ids that 'inject' uses.
+         */
         private static final long FIRST_FAULT_ID = 1_000_000;
 
         @Override

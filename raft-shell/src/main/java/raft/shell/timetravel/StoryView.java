@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Shows a story with the time and the number of each event. */
+/** Shows a {@link Story} (how an event came about). Each step has its time and event number. */
 public final class StoryView {
     private StoryView() {}
 

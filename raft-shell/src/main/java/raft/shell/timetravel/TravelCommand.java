@@ -19,7 +19,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A verb for time travel. It stops simulated time first, so that only the verb changes the cluster.
+ * A shell command for time travel. It stops simulated time first, so that only the command changes
+ * the cluster.
  */
 abstract class TravelCommand extends Verb {
     private static final String BROKEN = "BROKEN: ";
@@ -35,7 +36,7 @@ abstract class TravelCommand extends Verb {
         }
     }
 
-    /** Prints a line, except in JSON. */
+    /** Prints a line, unless the output format is JSON. */
     protected final void sayInText(String line) {
         if (!isJson()) {
             say(line);
@@ -45,7 +46,7 @@ abstract class TravelCommand extends Verb {
     /**
      * Prints an event and what it changed.
      *
-     * @param before text before the event, except in JSON
+     * @param before text to print before the event; ignored if the output format is JSON
      */
     protected final void tell(String before, Moment moment) {
         if (isJson()) {
@@ -133,9 +134,7 @@ abstract class TravelCommand extends Verb {
         return TextLines.fit(line, width());
     }
 
-    /**
-     * Wraps the line of an event instead of cutting it, because any field of a message may matter.
-     */
+    /** Wraps an event's line instead of cutting it, because any part of the line may matter. */
     protected final List<String> wrap(String line) {
         return TextLines.wrap("", line, width());
     }

@@ -85,14 +85,14 @@ public final class TravelCommands {
             footer = {
                 "",
                 "Examples:",
-                "  goto violation       a broken rule, or an impossible answer to a client",
+                "  goto violation       a broken Raft rule or an impossible answer",
                 "  goto #41",
                 "  goto 1.5s"
             })
     public static final class Goto extends TravelCommand {
         /**
-         * How far 'goto violation' searches past the current time, or past the last request or
-         * fault of a loaded run if that is later.
+         * How far 'goto violation' searches past the current time or past the last scheduled
+         * request or fault, whichever is later.
          */
         private static final long AFTER_NANOS = 1_000_000_000;
 

@@ -26,13 +26,13 @@ import java.util.Map;
         description = "Explain a violation, or how a node reached its state.",
         footer = {
             "",
-            "Shows the last event that changed the state, then its cause, and so on."
-                    + " 'goto #EVENT' goes to one of them.",
+            "Shows the last event that changed the field, then its cause, and so on."
+                    + " 'goto #EVENT' goes to one of these events.",
             "Fields: role, term, votedFor, leader, commit, last, snapshot, members, state.",
             "",
             "Examples:",
-            "  why                 the violation so far, if any",
-            "  why leader          how it became the leader",
+            "  why                 explain the violation, if there is one",
+            "  why leader          how the leader was elected",
             "  why n1.term"
         })
 public final class WhyVerb extends TravelCommand {
@@ -137,7 +137,7 @@ public final class WhyVerb extends TravelCommand {
     private void reportedRole(String node, String field) throws InterruptedException {
         if (!field.equals("role")) {
             throw new UsageException(
-                    "containers explain only their roles, for example 'why "
+                    "in containers, 'why' can explain only a node's role, for example 'why "
                             + node
                             + "'; 'trace --node "
                             + node

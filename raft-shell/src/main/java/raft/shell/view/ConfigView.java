@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Shows the voters and learners that each node knows. A node uses a new configuration as soon as it
- * is in its log.
+ * Shows the voters and learners that each node knows. A node uses a new configuration as soon as
+ * its log contains the entry.
  */
 public final class ConfigView {
     private static final JsonMapper JSON = JsonMapper.builder().build();

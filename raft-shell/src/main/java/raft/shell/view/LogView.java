@@ -14,15 +14,15 @@ import java.util.TreeSet;
 
 /**
  * Shows the nodes' logs side by side: one column per node, one line per index. Each cell is an
- * entry's term, with * if the node knows that the entry is committed. The first index where two
- * logs differ is marked.
+ * entry's term, with * if the node knows that the entry is committed. A cell says "snap" if a
+ * snapshot has replaced the entry. The first index where two logs differ is marked.
  */
 public final class LogView {
     private LogView() {}
 
     /**
-     * Shows the newest {@code most} entries. If two logs differ earlier, it starts just before the
-     * first difference instead.
+     * Shows the newest {@code most} entries. If two logs differ before these entries, the table
+     * starts just before the first difference instead.
      */
     public static List<String> lines(List<LogWindow> logs, int most, int width, Paint paint) {
         SortedSet<Long> indices = new TreeSet<>();
@@ -71,8 +71,7 @@ public final class LogView {
         if (from > 0) {
             lines.add(
                     paint.dim(
-                            String.format(
-                                    "%7s  %d older entries, the same in all logs", "…", from)));
+                            String.format("%7s  %d older entries, without conflicts", "…", from)));
         }
         for (long index : shown.subList(from, Math.min(shown.size(), from + most))) {
             lines.add(line(index, logs, columns, cell, width, index == divergence, paint));

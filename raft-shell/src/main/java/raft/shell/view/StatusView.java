@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** Shows the status of all nodes as a table. Unknown values are "-". */
 public final class StatusView {
-    /** Smaller clock offsets are shown as "ok", because the answer itself takes a moment. */
+    /** Smaller clock offsets are shown as "ok", because asking a node for its time is not exact. */
     private static final long CLOCK_MILLIS = 100;
 
     private static final String CUT = "no ";
@@ -104,7 +104,7 @@ public final class StatusView {
     }
 
     /**
-     * Returns a warning unless all nodes name the same leader.
+     * Returns a warning if the nodes differ in which leader, of which term, they know.
      *
      * <p>The nodes disagree if two of them claim to be leader, or if they name two leaders of one
      * term. Otherwise, some have just not heard of the newest leader yet. A node that knows no

@@ -17,7 +17,7 @@ public final class Table {
      */
     private record Cell(String text, UnaryOperator<String> paint) {}
 
-    /** Columns below this importance are left out if they are empty. */
+    /** Columns below this importance are left out if all their cells are "-". */
     private static final int HIDDEN_IF_EMPTY = 50;
 
     private final List<Column> columns = new ArrayList<>();
@@ -79,7 +79,7 @@ public final class Table {
         }
         if (!left.isEmpty()) {
             String note = "(no room for " + String.join(", ", left) + ")";
-            lines.add(paint.dim(note.length() <= width ? note : "(cut)"));
+            lines.add(paint.dim(note.length() <= width ? note : "(columns hidden)"));
         }
         return lines;
     }

@@ -1,7 +1,8 @@
 /**
  * Pure functions that turn data into lines of text: tables, aligned logs, colours.
  *
- * <p>Must not know: clusters, commands, terminals. Read first: {@link raft.shell.view.Paint}.
+ * <p>This package must not depend on clusters, commands or terminals. Start reading at {@link
+ * raft.shell.view.Paint}.
  */
 @NullMarked
 package raft.shell.view;

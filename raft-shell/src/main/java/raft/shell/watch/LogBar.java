@@ -12,11 +12,11 @@ import java.util.Map;
 /**
  * Draws the newest part of each log as a bar, for example {@code 1█████2███░░}.
  *
- * <p>A column shows the same index in all bars, so differences are easy to see. Each term begins
- * with its number. Entries after the commit index are shaded.
+ * <p>A column shows the same index in all bars, so differences are easy to see. A number marks
+ * where that term begins. Entries after the commit index are shaded.
  *
  * @param first the first index in the bars
- * @param entries entries per cell, if the logs are long
+ * @param entries entries per cell (one character of a bar), if the logs are long
  * @param cells cells per entry, if the logs are short
  */
 record LogBar(long first, long last, int entries, int cells, int width) {
@@ -44,7 +44,7 @@ record LogBar(long first, long last, int entries, int cells, int width) {
         return log.entries().getLast().index();
     }
 
-    /** Returns the first index at which a log ends or has another term. */
+    /** Returns the first index at which a log ends or two logs have different terms. */
     private static long difference(List<LogWindow> logs) {
         Map<Long, Long> terms = new HashMap<>();
         long first = logs.stream().mapToLong(LogBar::last).min().orElse(0);

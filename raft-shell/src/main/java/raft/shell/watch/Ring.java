@@ -26,7 +26,10 @@ final class Ring {
     private final Map<String, Place> places = new HashMap<>();
 
     private record Place(double row, double column) {
-        /** Returns the point on the way to another place. */
+        /**
+         * Returns a point on the line from here ({@code part} = 0) to {@code other} ({@code part} =
+         * 1).
+         */
         Place towards(Place other, double part) {
             return new Place(
                     row + part * (other.row - row), column + part * (other.column - column));

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Draws a snapshot for a terminal of any size. It has no terminal and no clock, so the same input
- * always gives the same lines.
+ * Draws one moment of a cluster (a {@link Snapshot}) as lines for a terminal of any size. This
+ * class uses neither a terminal nor a clock, so the same input always gives the same lines.
  */
 final class Screen {
     /** From this size on, the nodes are also drawn as a ring, with their links. */
@@ -98,7 +98,7 @@ final class Screen {
                 lines.size() > room
                         ? "; " + (lines.size() - room) + " more lines need a larger terminal"
                         : "";
-        canvas.put(height - 1, 1, paint.dim("any key returns" + more));
+        canvas.put(height - 1, 1, paint.dim("press any key to go back" + more));
     }
 
     // ---- Requests and faults ----
@@ -294,7 +294,7 @@ final class Screen {
                 from,
                 column,
                 paint.strong("messages on their way")
-                        + (messages.isEmpty() ? "" : paint.dim("  m: in full")));
+                        + (messages.isEmpty() ? "" : paint.dim("  m: details")));
         int row = from + 1;
         for (Message message : messages.subList(0, shown)) {
             int at = (int) Math.round(message.progress() * (TRACK - 1));

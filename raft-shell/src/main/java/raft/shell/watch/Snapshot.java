@@ -13,11 +13,11 @@ import java.util.List;
  *
  * @param title which cluster this is
  * @param clock the current event and time of a simulated cluster; "" for others
- * @param speed simulated seconds per second; null if the user cannot stop the time
- * @param foreign whether another process started the cluster, so that only that process can inject
+ * @param speed simulated seconds per second; null if the cluster does not run in virtual time
+ * @param foreign whether another process started the cluster; if so, only that process can inject
  *     faults
  * @param messages messages on their way; empty for clusters that are not simulated
- * @param traffic null if no request ended in the last seconds
+ * @param traffic statistics of recent requests; null if no request ended in the last few seconds
  * @param events newest last
  * @param broken the rule of Raft that is broken, or ""
  */
@@ -97,7 +97,10 @@ record Snapshot(
         return faults.stream().anyMatch(fault -> fault.effect().disturbs(link.from(), link.to()));
     }
 
-    /** Returns the leader of the highest term, or null if there is no leader. */
+    /**
+     * Returns the leader with the highest term among the nodes that are up, or null if none of them
+     * leads.
+     */
     @Nullable Node leader() {
         Node best = null;
         for (Node node : nodes) {

@@ -27,7 +27,7 @@ record Traffic(double ok, double failed, double unknown, long p99Nanos) {
 
     /**
      * @param events the end of a history, at least the last {@link #LONGEST_NANOS}
-     * @return null if no request ended in the last seconds
+     * @return null if no request ended in the last five seconds
      */
     static @Nullable Traffic of(List<HistoryEvent> events, long nowNanos) {
         long from = nowNanos - WINDOW_NANOS;

@@ -7,9 +7,9 @@ import java.util.List;
 /**
  * What the user chose to see.
  *
- * @param chosen the node that the next key acts on, or null for the leader
- * @param answer one line about the last key, or ""
- * @param panel text that covers the cluster until the next key; empty for none
+ * @param chosen the node that the next key press acts on, or null if none is chosen
+ * @param answer one line about the result of the last key press, or ""
+ * @param panel text that covers the cluster until the next key press; empty for none
  */
 record View(@Nullable String chosen, String answer, List<String> panel) {
     static final View START = new View(null, "", List.of());

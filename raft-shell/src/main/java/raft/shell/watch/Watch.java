@@ -63,7 +63,7 @@ public final class Watch {
                     "Simulated clusters:",
                     "  space    stop or continue time; for other clusters, freeze the screen",
                     "  → ←      one event forwards or back",
-                    "  m        show the pending messages in full, of the chosen node or of all",
+                    "  m        list the pending messages of the chosen node, or of all nodes",
                     "  + -      faster or slower",
                     "  v        go to the first violation; then w explains it",
                     "",
@@ -159,7 +159,7 @@ public final class Watch {
     }
 
     private void restore(Attributes cooked) {
-        // After a resize, tmux would keep parts of this picture in its history.
+        // Clear the screen, or tmux keeps parts of it in its scrollback after a resize.
         terminal.puts(Capability.clear_screen);
         terminal.puts(Capability.cursor_normal);
         terminal.puts(Capability.exit_ca_mode);
@@ -269,8 +269,8 @@ public final class Watch {
                 && Set.of(Key.PARTITION, Key.KILL, Key.HEAL, Key.WHY).contains(key)) {
             view =
                     view.withAnswer(
-                            "only the process that started this cluster can inject or explain"
-                                    + " faults");
+                            "only the process that started this cluster can inject faults or run"
+                                    + " 'why'");
             return;
         }
         String chosen = view.chosen();
@@ -303,7 +303,7 @@ public final class Watch {
             run("speed " + (up.speed() == 0 ? speed : 0), false);
         } else {
             frozen = !frozen;
-            view = view.withAnswer(frozen ? "the screen is frozen; space continues" : "");
+            view = view.withAnswer(frozen ? "the screen is frozen; press space to continue" : "");
         }
     }
 
@@ -339,7 +339,7 @@ public final class Watch {
                     StringWriter said = new StringWriter();
                     PrintWriter out = new PrintWriter(said);
                     int status = new Engine(tree, session, out, out).line(line);
-                    // The answer has one line, so undo the line breaks of an event.
+                    // 'step' wraps its output, but only one line is shown. So join the lines.
                     String text =
                             line.equals("step")
                                     ? said.toString().replaceAll("\n  (?! )", " ")

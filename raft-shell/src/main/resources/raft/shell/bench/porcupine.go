@@ -1,5 +1,5 @@
-// Checks histories with Porcupine and prints the verdict and the milliseconds of each.
-// PorcupineBench runs it as: go run . FOLDER TIMEOUT. Every file in the folder is a history in JSON lines.
+// Checks histories with Porcupine and prints, for each one, the verdict and how many milliseconds the check took.
+// PorcupineBench runs it as: go run . FOLDER TIMEOUT. Every .jsonl file in the folder is a history in JSON lines.
 package main
 
 import (

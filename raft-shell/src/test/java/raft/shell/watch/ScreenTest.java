@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The screens of {@code watch}, character by character. {@code -Draft.golden.rewrite=true} updates
- * the files; read the difference.
+ * Compares the screens of {@code watch} with golden files. {@code -Draft.golden.rewrite=true}
+ * updates these files; review the diff afterwards.
  */
 final class ScreenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/raft/shell/watch");

@@ -66,7 +66,7 @@ public final class HistoryRecorder {
         T run() throws E;
     }
 
-    /** An operation without an answer. */
+    /** An operation that returns no value. */
     @FunctionalInterface
     public interface Command<E extends Exception> {
         void run() throws E;
@@ -104,8 +104,8 @@ public final class HistoryRecorder {
         synchronized Call begin(String f, Value key, Value argument) {
             long nanos = System.nanoTime();
             while (nanos == lastNanos) {
-                // Wait until the clock advances, or this call would be sorted before the last
-                // answer.
+                // Wait until the clock advances. With equal times, this call would be sorted
+                // before the answer to the previous call.
                 nanos = System.nanoTime();
             }
             Call call = new Call(f, key, argument, nanos);
@@ -190,7 +190,7 @@ public final class HistoryRecorder {
      * List.of(expected, replacement)} and answers whether it replaced the value.
      *
      * <p>If the answer means nothing to the model, such as the old value that {@code Map.put}
-     * returns, write a block: <code>() -> { map.put(key, value); }</code>.
+     * returns, use a lambda that returns nothing: <code>() -> { map.put(key, value); }</code>.
      */
     public <T extends @Nullable Object, E extends Exception> T call(
             String f, @Nullable Object argument, Operation<T, E> operation) throws E {
@@ -213,7 +213,7 @@ public final class HistoryRecorder {
         }
     }
 
-    /** Runs and records an operation that has no answer. */
+    /** Runs and records an operation that returns no value. */
     public <E extends Exception> void call(String f, @Nullable Object argument, Command<E> command)
             throws E {
         Value sent = value(argument);

@@ -19,13 +19,13 @@ final class Cursor {
     private static final int DEPTH_MAX = 200;
 
     /**
-     * Marks bytes that are not UTF-8, so that {@link #requireUtf8} can refuse them. It is not a
+     * Marks bytes that are not UTF-8, so that {@link #requireUtf8} can refuse them. U+FFFE is not a
      * valid character. If damaged bytes were replaced silently, two different values could look
      * equal.
      */
     static final char NO_UTF8 = '\ufffe';
 
-    /** Characters to read at a time. {@link #forget} drops at least as many. */
+    /** Minimum size of the read buffer, and the shortest text that {@link #forget} drops. */
     private static final int CHUNK_CHARS = 1 << 14;
 
     private final String file;
@@ -33,7 +33,7 @@ final class Cursor {
     private String text;
     private long firstLine;
 
-    /** Characters of the first line that were already dropped. */
+    /** Column at which {@link #text} begins, counted from 0. */
     private long firstColumn;
 
     private int position;
@@ -137,7 +137,7 @@ final class Cursor {
 
     void enter() throws HistoryFormatException {
         if (++depth > DEPTH_MAX) {
-            throw error("nested more than " + DEPTH_MAX + " deep");
+            throw error("values are nested more than " + DEPTH_MAX + " levels deep");
         }
     }
 

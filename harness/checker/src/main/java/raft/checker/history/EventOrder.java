@@ -7,8 +7,8 @@ import java.util.Map;
 
 /**
  * Checks event by event that indexes grow, that times never decrease, that each completion follows
- * its invocation, and that a process has only one open operation. Two swapped lines could otherwise
- * hide a violation.
+ * its invocation, and that a process has only one open operation. Without these checks, two swapped
+ * lines in a history file could hide a violation.
  */
 final class EventOrder {
     private final Map<Long, String> openFunctions = new HashMap<>();
@@ -21,7 +21,7 @@ final class EventOrder {
         if (last != null && event.index() <= last.index()) {
             return "event " + event.index() + " comes after event " + last.index();
         }
-        // Time 0 also means that the time is unknown.
+        // Time 0 is always accepted, because it can mean that the time is unknown.
         if (last != null && event.timeNanos() < last.timeNanos() && event.timeNanos() != 0) {
             return "time " + event.timeNanos() + " comes after time " + last.timeNanos();
         }
@@ -47,10 +47,14 @@ final class EventOrder {
         }
         String open = openFunctions.remove(process);
         if (open == null) {
-            return "process " + process + " ends " + event.f() + " but has invoked nothing";
+            return "process "
+                    + process
+                    + " completes its "
+                    + event.f()
+                    + " but has invoked nothing";
         }
         return open.equals(event.f())
                 ? null
-                : "process " + process + " ends " + event.f() + " but had invoked " + open;
+                : "process " + process + " completes its " + event.f() + " but had invoked " + open;
     }
 }

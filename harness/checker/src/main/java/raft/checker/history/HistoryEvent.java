@@ -53,7 +53,7 @@ public record HistoryEvent(
 
     /**
      * Returns whether this event ends a cas that did not find the expected value. Unlike other
-     * failures, that says something about the state. The error must begin with {@link
+     * failures, this one reveals something about the key's value. The error must begin with {@link
      * #COMPARE_FAILED} or, as in Jepsen's histories, be missing.
      */
     public boolean refusedCas() {

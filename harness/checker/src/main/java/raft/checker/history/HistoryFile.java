@@ -12,12 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A history file of any format. It can be read as a whole, or event by event and repeatedly if it
- * is larger than memory.
+ * A history file of any format. It can be read into memory as a whole. A file that is too large for
+ * that can be streamed event by event, as often as needed.
  *
- * <p>If a file has no header, the first pass over its events also determines the model, and whether
- * the values contain keys. If the format does not order the operations by time, that pass sorts
- * them into temporary files.
+ * <p>If a file has no header, the first pass over its events determines the model. That pass also
+ * finds out whether the operations store [key value] pairs, as in many Jepsen histories. If the
+ * format does not order the operations by time, that pass sorts them into temporary files.
  */
 public final class HistoryFile implements Closeable {
     private final Path path;

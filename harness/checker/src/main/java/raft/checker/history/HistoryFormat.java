@@ -15,7 +15,7 @@ public enum HistoryFormat {
     /**
      * Jepsen's history.edn: maps with :process, :type, :f and :value, one per line or all in one
      * vector. If the value of every client operation is a pair [key value] (jepsen.independent),
-     * the key is split off.
+     * the pair is read as the operation's key and value.
      */
     EDN,
     /** Jepsen's log lines: {@code INFO jepsen.util - 0 :invoke :write 3}. */

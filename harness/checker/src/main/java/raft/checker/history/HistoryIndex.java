@@ -31,15 +31,16 @@ import java.util.Objects;
 
 /**
  * A history for display, with fast filters. The fields that filters and charts need are kept in
- * columns. The events themselves are read from the file only when they are shown.
+ * columns. The events themselves are read from the file only when they are needed.
  *
  * <p>For a large file the columns are saved beside it as {@code <file>.index}. They are reused
- * until the history's size or modification time changes. So {@code show}, {@code stats} and {@code
- * timeline} read only the events that they print, even in a history of a million operations. If the
- * folder is not writable, the columns are rebuilt each time.
+ * until the history's size or modification time changes. So a command such as {@code history show}
+ * need not read the whole history again. If the folder is not writable, the columns are rebuilt
+ * each time.
  *
- * <p>Unlike {@link HistoryReader}, this class is lenient, because no verdict depends on it. It
- * skips a line that it cannot read, with a warning, so that the rest can still be shown.
+ * <p>Unlike {@link HistoryReader}, this class is lenient, because no verdict depends on it. In a
+ * plain JSON Lines file, it skips an unreadable line with a warning, so that the rest can still be
+ * shown.
  */
 public final class HistoryIndex implements AutoCloseable {
     /** Smaller files get no saved index: reading them takes less than a second. */
@@ -91,8 +92,9 @@ public final class HistoryIndex implements AutoCloseable {
     }
 
     /**
-     * Opens a history of any known format. Only JSON Lines without gzip or a byte order mark are
-     * indexed in place. Any other file is read into memory, and an unreadable line is an error.
+     * Opens a history of any known format. The events stay on disk only if the file is plain JSON
+     * Lines: not gzipped, and without a byte order mark. Any other file is read into memory, and an
+     * unreadable line is an error.
      *
      * @throws IOException if the file is missing or is not a history
      */
@@ -337,8 +339,8 @@ public final class HistoryIndex implements AutoCloseable {
     }
 
     /**
-     * Returns a Bloom filter of 64 bits for a value, with two bits for the value and for each of
-     * its parts. An event that lacks one of a value's bits does not contain that value.
+     * Returns a 64-bit Bloom filter that contains the value and each of its parts. A search by
+     * value uses this filter to skip events without reading them.
      */
     private static long bits(Value value) {
         long bits = bits(value.toString());

@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Reads histories in the lab's own JSON Lines. A killed harness can leave an incomplete last line,
- * so that is only a warning. Every other mistake is a {@link HistoryFormatException} with line and
- * column.
+ * Reads histories in the lab's own JSON Lines format. An incomplete last line is only a warning,
+ * because a killed harness can leave one. Every other mistake is a {@link HistoryFormatException}
+ * with line and column.
  */
 public final class HistoryReader {
     private HistoryReader() {}
@@ -87,8 +87,8 @@ public final class HistoryReader {
     /**
      * Reads a header.
      *
-     * @param lenient whether a later schema is only a warning. Its known fields can be shown, but
-     *     the history cannot be checked
+     * @param lenient whether an unknown schema version is only a warning. Such a history can be
+     *     shown, but not checked
      */
     static HistoryHeader header(Cursor in, Consumer<String> warnings, boolean lenient)
             throws HistoryFormatException {
@@ -147,7 +147,7 @@ public final class HistoryReader {
     /**
      * Reads one event's line.
      *
-     * @param count number of events before it, which is its index if the line has none
+     * @param count number of earlier events; used as the index if the line has no "index" field
      */
     static HistoryEvent event(Cursor in, long count) throws HistoryFormatException {
         long index = count;

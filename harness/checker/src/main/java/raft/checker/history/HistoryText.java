@@ -21,8 +21,8 @@ import java.util.zip.ZipException;
 
 /**
  * The text of a history file, which may be packed with gzip. A packed file of a few megabytes can
- * contain gigabytes. So the caller learns how much was unpacked, and no line may be longer than
- * {@link #LONGEST}.
+ * contain gigabytes. To protect the memory, the caller can stop the reading, and no line may be
+ * longer than {@link #LONGEST}.
  */
 final class HistoryText implements Closeable {
     /** Maximum length of a line, or of one operation if the file is not read line by line. */

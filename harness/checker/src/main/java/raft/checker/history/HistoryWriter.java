@@ -11,7 +11,7 @@ import java.util.Locale;
 /**
  * Writes a history as JSON Lines during a run. Each line is passed to the operating system with one
  * write(2) before {@link #append} returns, so a killed harness leaves a readable file. If a write
- * fails, for example because the disk is full, the incomplete line is truncated and the file stays
+ * fails, for example because the disk is full, the incomplete line is removed and the file stays
  * readable.
  *
  * <p>Not thread-safe.

@@ -25,9 +25,7 @@ final class JepsenLog {
                     "(?:.*?jepsen\\.\\S+?(?: -|:)\\s+)?(\\S+)\\s+:(invoke|ok|fail|info)\\s+:(\\S+)"
                             + "(?:\\s+(.*))?");
 
-    /**
-     * Porcupine's recordings of etcd append this to every line; it says nothing about the outcome.
-     */
+    /** Some logs end their lines with a hint, which says nothing about the outcome. */
     private static final Pattern HINT = Pattern.compile("\\s*:hint\\s+-?\\d+\\s*$");
 
     /**

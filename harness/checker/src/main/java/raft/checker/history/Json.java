@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Reads and writes {@link Value}s as JSON. It is hand-written because every recorded event passes
- * through it, so it must be fast, and because errors must name line and column.
+ * Reads and writes {@link Value}s as JSON. This code is hand-written because it must be fast and
+ * its errors must name line and column.
  */
 final class Json {
     private Json() {}

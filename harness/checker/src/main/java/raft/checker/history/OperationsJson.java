@@ -17,8 +17,8 @@ import java.util.function.Consumer;
  * <pre>{"clientId": 0, "call": 10, "return": 25,
  *  "input": {"op": "put", "key": "x", "value": "1"}, "output": {"value": "1", "ok": true}}</pre>
  *
- * <p>Names are not case-sensitive. The outcome of an operation is unknown if "return" is missing,
- * null or negative, or if the output has "unknown": true.
+ * <p>Field names are not case-sensitive. The outcome of an operation is unknown if "return" is
+ * missing, null or negative, or if the output has "unknown": true.
  *
  * <p>The input may also be {@code {"op": "cas", "expected": 1, "new": 2}}, or have the fields
  * {@code f} and {@code value} of the lab's own format. The output may be just the value, unless
@@ -149,9 +149,10 @@ final class OperationsJson {
     }
 
     /**
-     * Returns the operation's number as its process, because the operations of a Porcupine client
-     * may overlap. But a lock must know its holder, so all lock operations of a client get the
-     * number of the first one. The checker refuses the history if they overlap.
+     * Returns the process of an operation. A Porcupine client's operations may overlap, but those
+     * of a process must not. So each operation gets a process of its own. Only the lock operations
+     * of a client share one process, because a lock must know its holder. The checker refuses the
+     * history if these lock operations overlap.
      */
     private long process(int at, long number, String f, List<Value> operation)
             throws HistoryFormatException {

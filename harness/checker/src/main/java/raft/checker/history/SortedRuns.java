@@ -101,7 +101,7 @@ final class SortedRuns implements Closeable {
         }
     }
 
-    /** Passes all events to {@code events}, sorted and numbered from 0. */
+    /** Passes the events of all files to {@code events}, sorted and numbered from 0. */
     void merge(Consumer<HistoryEvent> events) throws IOException {
         List<Head> heads = new ArrayList<>();
         try {

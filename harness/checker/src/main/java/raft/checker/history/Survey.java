@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds out what a history without a header does not say: which model its functions suggest, and
- * whether its values contain keys. It keeps no events.
+ * Guesses two things about a history that has no header: which model fits its operations (read,
+ * enqueue, …), and whether its values contain keys. This class keeps no events.
  */
 final class Survey {
     private final Suggestion plain = new Suggestion();
@@ -52,12 +52,12 @@ final class Survey {
 
     /**
      * Returns whether the clients' values are pairs of a key and a value, as jepsen.independent
-     * writes them. Every invocation's value must be a pair, and that of a cas must contain a second
-     * pair.
+     * writes them. Every invocation's value must be a pair. For a cas, the second element must be a
+     * list, as in [key [old new]].
      *
-     * <p>At least one operation must also prove that the first element is a key. A read or cas with
-     * a key proves it, and so does any other operation with a key and a nil value. (A versioned
-     * register has pairs too, but its reads ask for [nil nil].)
+     * <p>At least one invocation must also show that the first element is a key. A read or cas
+     * shows this if its first element is not nil. Any other operation shows it if only its second
+     * element is nil. (A versioned register has pairs too, but its reads ask for [nil nil].)
      */
     boolean keyed() {
         return allPairs && shown;

@@ -2,7 +2,7 @@ package raft.checker.history;
 
 import java.util.List;
 
-/** A key or a value in a history. It has the types that JSON and EDN share. */
+/** A key or a value in a history: nil, an integer, a text, a boolean, or a list of values. */
 public sealed interface Value {
     Nil NIL = new Nil();
 

@@ -24,14 +24,14 @@ import java.util.function.Predicate;
  * }
  * }</pre>
  *
- * @param name used on the command line and in headers, for example "cas-register"
+ * @param name used on the command line and in the headers of histories, for example "cas-register"
  * @param initial the state before the first operation. States must be immutable and need equals,
  *     hashCode and a readable toString
  * @param step returns the possible states after {@code operation} runs in {@code state}. The list
  *     is empty if the operation's answer is impossible there. It has several states if the
  *     specification leaves a choice. Must be a pure function
- * @param pure whether an operation leaves <em>every</em> state in which it is possible unchanged.
- *     Such operations cost the search almost nothing. False is always correct
+ * @param pure whether an operation <em>never</em> changes the state, like a read. Such operations
+ *     cost the search almost nothing. If in doubt, return false
  * @param part the part of the history that an operation belongs to, for example its key. Each part
  *     is checked separately, so operations of one part must not see or change another part. NIL for
  *     all operations if the history cannot be split

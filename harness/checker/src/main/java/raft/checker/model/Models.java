@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The specifications that come with the lab. All but {@link #ECHO} are split by key.
+ * The specifications that come with the lab. All but {@link #ECHO} check each key on its own. The
+ * comments below list the operations of each model as "name argument → result".
  *
  * <p>An operation that a model does not know would look like a violation. The checker therefore
  * refuses such operations first, with {@link #knows}.
@@ -93,9 +94,9 @@ public final class Models {
                     .withShape(Model.Shape.LOCK);
 
     /**
-     * A register that counts its writes. Values are pairs [version, payload], with a nil version if
-     * it is unknown: read → [version, value], write [nil, value] → [new version, value], cas [old
-     * version or nil, [expected, new]]. Initially [0, nil].
+     * A register that counts its writes. The operations carry a version, which is nil if it is
+     * unknown: read → [version, value], write [nil, value] → [new version, value], cas [old version
+     * or nil, [expected, new]]. Initially [0, nil].
      */
     public static final Model VERSIONED_REGISTER =
             Model.of("versioned-register", new Versioned(0, Value.NIL), Models::versioned)
@@ -111,7 +112,7 @@ public final class Models {
                                     operation.answered(operation.argument()) ? state : null)
                     .withPure(operation -> true);
 
-    /** All key operations of the client protocol, in any mix. */
+    /** All of the client protocol's operations on a key, in any mix. */
     public static final Model STORE = StoreModel.MODEL;
 
     private static final Map<Model, Set<String>> FUNCTIONS = new HashMap<>();
@@ -167,8 +168,8 @@ public final class Models {
     }
 
     /**
-     * Returns whether the model has this function. Always true for models that are not in this
-     * class.
+     * Returns whether {@code f} is one of the model's functions (operation names, such as "read").
+     * Always true for models that are not in this class.
      */
     public static boolean knows(Model model, String f) {
         Set<String> functions = FUNCTIONS.get(model);
@@ -333,7 +334,7 @@ public final class Models {
     }
 
     private static boolean same(Set<Value> elements, List<Value> shown) {
-        // Most reads fail the first two tests, which need no copy.
+        // The first two conditions find most mismatches without copying the list.
         return elements.size() <= shown.size()
                 && elements.containsAll(shown)
                 && elements.equals(new HashSet<>(shown));

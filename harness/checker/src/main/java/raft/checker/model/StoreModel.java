@@ -14,8 +14,8 @@ import java.util.Set;
  * The whole key-value store of the client protocol, as a user of the shell sees it.
  *
  * <p>A key holds a value, a list, a counter, a set, a queue or a lock. The first write decides the
- * kind, and the key keeps that kind until it is deleted. The store refuses writes of another kind;
- * such refusals never reach a model.
+ * kind, and the key keeps that kind until it is deleted. A write of another kind fails without any
+ * effect, so the model never sees it.
  *
  * <p>{@code lease-read} is checked like {@code read}, so a clock that drifts beyond its bound can
  * show up as a violation. Any answer to {@code stale-read} and {@code keys} is accepted: they
@@ -88,7 +88,8 @@ final class StoreModel {
         }
 
         /**
-         * @param token the newest fencing token, or its lowest possible value
+         * @param token the newest fencing token. If no client has seen that token, this is a lower
+         *     bound for it
          * @param known whether {@code token} is certainly the holder's. An acquire without an
          *     answer may have received any greater token
          */

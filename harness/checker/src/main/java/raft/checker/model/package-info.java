@@ -1,8 +1,8 @@
 /**
- * Sequential specifications as records of pure functions.
+ * Models: what a correct register, queue or lock may answer if operations run one at a time.
  *
- * <p>This package must not know how histories are searched. Start reading at {@link
- * raft.checker.model.Model}.
+ * <p>This package must not depend on how the checker searches for a valid order. Start reading at
+ * {@link raft.checker.model.Model}.
  */
 @NullMarked
 package raft.checker.model;

@@ -156,9 +156,9 @@ class HistoryFilesTest {
     }
 
     /**
-     * A damaged file is either read or refused with line and column, both as a whole and event by
-     * event. A history that was read can be checked, or the checker refuses it with a clear
-     * message.
+     * A damaged file is either read, or refused with a line and column. Streaming the file gives
+     * the same result as reading it whole. A history that was read can be checked, or the checker
+     * refuses it with a clear message.
      */
     @Test
     void mutatedAndTruncatedFilesAreReadOrRefusedClearly() throws IOException {
@@ -203,7 +203,7 @@ class HistoryFilesTest {
         List<HistoryHeader> headers = new ArrayList<>();
         List<HistoryEvent> events = new ArrayList<>();
         try (var file = new HistoryFile(path, HistoryFormat.detect(path))) {
-            // The second reading uses what the first one found out.
+            // Stream twice, because the second pass reuses cached results of the first.
             for (int time = 1; time <= 2; time++) {
                 headers.clear();
                 events.clear();

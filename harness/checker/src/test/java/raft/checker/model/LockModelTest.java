@@ -19,7 +19,7 @@ import java.util.List;
 
 /** Tests that the holder may acquire its lock again, in the lock model and in the store model. */
 final class LockModelTest {
-    /** Each operation is "process function token". */
+    /** Each operation has three words: the process, "acquire" or "release", and the token. */
     @ParameterizedTest
     @CsvSource({
         "true, 1 acquire 5, 1 acquire 5, 1 release 5, 2 acquire 6",

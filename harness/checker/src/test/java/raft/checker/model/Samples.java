@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 
 /**
  * Generates small random histories for every model. It simulates a real execution and falsifies
- * some of its answers, so that about half of the histories are valid.
+ * some of its answers, so that some histories are valid and others are not.
  */
 public final class Samples {
     private final Model model;
@@ -32,7 +32,7 @@ public final class Samples {
     /** The amount of every counter change in a history with unique values. */
     private final int amount;
 
-    /** The functions that a history of a store may use. */
+    /** The operations that this history may use if the model is {@link Models#STORE}. */
     private final Set<String> use;
 
     /** Processes that hold a lock. Only filled if {@link #keepsToRules}. */
@@ -86,7 +86,7 @@ public final class Samples {
     }
 
     /**
-     * Sets of functions that a history of a store may use: one for each kind of value, then all.
+     * The choices for {@link #use}: one set for each kind of value, and one with all operations.
      */
     private static final List<Set<String>> USES =
             List.of(
@@ -124,8 +124,8 @@ public final class Samples {
 
     /**
      * Returns a valid history with unique values. Operations without an answer never take effect.
-     * Nothing is removed from sets, counters always change by one, and a process that holds a lock
-     * only releases it.
+     * Nothing is removed from sets, and counters always change by one. If a process holds a lock,
+     * its next operation is a release.
      */
     public static List<HistoryEvent> valid(
             Model model, SplittableRandom random, int count, int processesMost) {
@@ -267,8 +267,7 @@ public final class Samples {
                             "delete" ->
                             Value.NIL;
                     case "release" ->
-                            // A release with a wrong token cannot take effect, so it would get no
-                            // answer.
+                            // The random token may be wrong. Then the release has no effect.
                             unique || random.nextBoolean()
                                     ? Value.NIL
                                     : Value.of(random.nextInt(newestToken + 1));
@@ -291,7 +290,10 @@ public final class Samples {
         return new Open(f, argument, null, false);
     }
 
-    /** Returns whether clients append and put texts that a get can tell apart. */
+    /**
+     * Returns whether every append and put uses a unique text, which can be recognized in the
+     * answer to a get.
+     */
     private boolean pieces() {
         return model.equals(Models.KEY_VALUE) && unique && amount == 1;
     }

@@ -33,10 +33,13 @@ import java.util.stream.Stream;
 /**
  * Removes the lab's Swarm services, containers, networks, volumes, images and cache files. It finds
  * images by their tags, and the engine's other objects by their labels. Objects get their labels
- * when they are created, so this also works after their process was killed.
+ * when they are created, so this also works after the process that created them was killed.
  */
 public final class Cleaner {
-    /** Temporary files and folders of image builds. The file "bootstrap.log" is kept. */
+    /**
+     * Temporary files and folders of image builds. The pattern excludes logs such as
+     * "bootstrap.log".
+     */
     private static final Pattern HALF_MADE = Pattern.compile("(context|bootstrap|link)\\.(?!log$)");
 
     /** Never deleted: the lock file, and the downloaded Java and Maven, which may be in use. */
@@ -223,7 +226,7 @@ public final class Cleaner {
                 }
             }
             if (!pause()) {
-                throw new IOException("interrupted while " + path + " was deleted");
+                throw new IOException("interrupted while deleting " + path);
             }
         }
     }

@@ -48,9 +48,9 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
- * Creates and removes everything that one run has in the engine: its network, its pods and their
- * volumes. Every object gets the run's labels when it is created, so it can be found and removed
- * even if this process dies.
+ * Creates and removes everything that one run has in the Docker engine: its network, its pods and
+ * their volumes. Every object gets the run's labels when it is created, so it can be found and
+ * removed even if this process dies.
  */
 public final class Containers implements AutoCloseable {
     private static final String PREFIX = "raftlab-";
@@ -70,8 +70,8 @@ public final class Containers implements AutoCloseable {
 
     /**
      * Makes the data volume writable for everyone if root owns it, because the node may run as any
-     * user. Root owns the volume if the node's image has no data folder. Otherwise the volume has
-     * the same owner as that folder.
+     * user. A new volume has the same owner as the data folder in the node's image. If the image
+     * has no such folder, the owner is root.
      */
     private static final String DATA_SETUP =
             "if [ -O " + Disks.FILES + " ]; then chmod 1777 " + Disks.FILES + "; fi";
@@ -342,9 +342,8 @@ public final class Containers implements AutoCloseable {
         CreateVolumeCmd create =
                 engine.commands().createVolumeCmd().withName(volume).withLabels(labels);
         if (options.dataBytes() > 0) {
-            // The pod's network container keeps this volume mounted, so the data survives the
-            // node's
-            // process.
+            // A tmpfs loses its data when it is unmounted. The pod's network container keeps it
+            // mounted while the node is down.
             create.withDriverOpts(
                     Map.of(
                             "type",
@@ -399,8 +398,8 @@ public final class Containers implements AutoCloseable {
                 HostConfig.newHostConfig()
                         .withNetworkMode(name("net"))
                         .withCapDrop(Capability.ALL)
-                        // DAC_OVERRIDE: the node's files belong to the node's user. NET_RAW: copies
-                        // of packets are sent through a raw socket.
+                        // DAC_OVERRIDE: the node's files belong to the node's user. NET_RAW: the
+                        // fault that duplicates packets needs a raw socket.
                         .withCapAdd(
                                 Capability.NET_ADMIN, Capability.NET_RAW, Capability.DAC_OVERRIDE)
                         .withBinds(

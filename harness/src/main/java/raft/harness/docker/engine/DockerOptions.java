@@ -18,14 +18,14 @@ import java.util.stream.IntStream;
 /**
  * Describes a cluster of containers.
  *
- * @param runId letters, digits, '-', '_' and '.'; part of every name in the engine
+ * @param runId letters, digits, '-', '_' and '.'; part of the names of the run's Docker objects
  * @param nodeCount number of initial members, 1 to 9
  * @param spareCount number of extra nodes that can be added as members later, 0 to 9
  * @param system the system that runs in the nodes
  * @param startupTimeoutMillis how long a node may take from its start to its first answer
  * @param nodeMemoryBytes the memory limit of each node
- * @param dataBytes size of each node's data volume, which is then in memory and can really be
- *     filled up (8 MB to 1 GB); 0 for volumes on the engine's disk
+ * @param dataBytes size of an in-memory data volume for each node (8 MB to 1 GB), which a test can
+ *     fill up; 0 for ordinary volumes on disk
  * @param environment extra environment variables for every node
  * @param authority issues the TLS certificates of nodes and harness; null to run without TLS
  */
@@ -154,7 +154,7 @@ public record DockerOptions(
         return ofSystem(runId, nodeCount, ProtocolSystem.ofJar(nodeJar));
     }
 
-    /** Options for any image that speaks the protocol, with the default limits. */
+    /** Options for any image that speaks our node's client protocol, with the default limits. */
     public static DockerOptions ofImage(String runId, int nodeCount, String image) {
         return ofSystem(runId, nodeCount, ProtocolSystem.ofImage(image));
     }

@@ -19,18 +19,18 @@ import java.util.concurrent.TimeoutException;
 /**
  * A connection to a Docker engine.
  *
- * <p>An engine refuses API versions outside its own range: version 29 refuses those below 1.44, and
- * 20.10 those above 1.41. The client library does not negotiate a version. So this class first asks
- * for {@code /version} without one, and then opens a second client with the version nearest to
- * {@link ApiVersion#PREFERRED}.
+ * <p>An engine refuses API versions outside its own range: Docker 29 refuses API versions below
+ * 1.44, and Docker 20.10 those above 1.41. The client library does not negotiate an API version. So
+ * this class first asks the engine for its range, with an unversioned request to {@code /version}.
+ * Then it uses the API version in that range that is nearest to {@link ApiVersion#PREFERRED}.
  *
- * <p>It connects to the engine of DOCKER_HOST or of the current Docker context, otherwise to the
- * local socket. It is safe for use by many threads.
+ * <p>This class connects to the engine that DOCKER_HOST or the current Docker context names,
+ * otherwise to the local socket. It is thread-safe.
  */
 public final class Engine implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-    /** No request takes this long, except streams, which have their own client. */
+    /** Longest wait for an answer. Streams use their own client, which has no such limit. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
 
     private static final int CONNECTIONS_MAX = 200;

@@ -114,7 +114,7 @@ public final class Images {
      *
      * @param net tag of the network container's image, or null if it is missing
      * @param canBeMade whether the missing images can be built, as far as that is known
-     * @param words one clause for the user
+     * @param words the state of the images in a few words, for the user
      * @param present whether all images are present
      */
     public record Outlook(@Nullable String net, boolean present, boolean canBeMade, String words) {}
@@ -253,7 +253,7 @@ public final class Images {
                         log,
                         PROGRAM_LIMIT,
                         why -> program + " failed: " + why + " (full log: " + log + ")");
-        progress.accept("made from " + took);
+        progress.accept("the image " + source.tag() + " uses " + took);
     }
 
     private Ready withNode(Path nodeJar) throws IOException {
@@ -311,9 +311,9 @@ public final class Images {
     }
 
     /**
-     * Returns the tags of the two base images, and builds them if they are missing. They are based
-     * on debian:bookworm-slim if it is present or can be pulled, otherwise on packages of this
-     * machine.
+     * Returns the tags of raftlab/base and raftlab/net, and builds these images if they are
+     * missing. They are based on debian:bookworm-slim if it is present or can be pulled, otherwise
+     * on packages of this machine.
      */
     private Bases bases() throws IOException {
         Bases made = basesOfNow();
@@ -424,7 +424,7 @@ public final class Images {
                 new ProcessBuilder(program.toString(), folder.toString())
                         .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                         .redirectError(log.toFile());
-        // The program may run Maven, and this may be the only Java on the machine.
+        // The program may run Maven, and the lab's Java may be the only one on the machine.
         builder.environment().put("JAVA_HOME", RuntimeImage.JAVA_HOME.toString());
         builder.environment().putAll(environment);
         // Use a file, because reading from a pipe has no timeout.
@@ -467,8 +467,8 @@ public final class Images {
     }
 
     /**
-     * Imports an archive as an image. It uses a build that adds the archive, because the library's
-     * import command sends an empty body.
+     * Imports an archive as an image. It uses a build that adds the archive, because the Docker
+     * client library's import command sends an empty body.
      */
     private void importImage(Path work, String archive, String tag) throws IOException {
         Path context = Files.createDirectory(work.resolve("context-" + archive));
@@ -523,8 +523,8 @@ public final class Images {
     }
 
     /**
-     * Packs the build context without compression. The library would compress it, which takes
-     * longer than the rest of the build.
+     * Packs the build context without compression. The Docker client library would compress it,
+     * which takes longer than the rest of the build.
      */
     private static void packed(Path context, Path archive) throws IOException {
         try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(archive));

@@ -59,7 +59,7 @@ public final class NodeLog {
 
                                     @Override
                                     public void onError(Throwable failure) {
-                                        // The stream may end for any reason: the whole log is
+                                        // A broken stream does no harm: the whole log is
                                         // fetched at the end of the run.
                                         onComplete();
                                     }

@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Identifies the process that created an object in the engine, and tells whether that process is
- * still alive. The owner is stored as labels on the object.
+ * Identifies the process that created a Docker object, such as a container, and tells whether that
+ * process is still alive. The owner is stored as labels on the object.
  *
  * <p>A process ID alone is not enough: IDs are reused, and several machines or containers may use
  * the same engine. So the labels also contain the start time, the boot ID, the machine and the

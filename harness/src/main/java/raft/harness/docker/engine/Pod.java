@@ -11,7 +11,7 @@ import java.net.InetSocketAddress;
  * @param volume holds the node's data
  * @param address IPv4 address in the run's own network; it never changes during the run
  * @param address6 the same for IPv6, or "" if the network has none
- * @param port the port that clients use, inside the pod's network
+ * @param port the port on which the node listens for clients, inside the containers
  * @param controlled whether the node's process was started with the libraries for clock and disk
  *     faults
  * @param client address at which the harness reaches the client port

@@ -145,8 +145,8 @@ public final class PodShell implements AutoCloseable {
     }
 
     /**
-     * Returns the answer once it is complete: after the output come the marker, the status and a
-     * line break.
+     * Returns the answer, or null if it is not complete yet. A complete answer consists of the
+     * command's output, {@code marker}, the exit status and a line break.
      */
     static @Nullable Answer parse(String text, String marker) {
         int at = text.lastIndexOf(marker);
@@ -187,8 +187,8 @@ public final class PodShell implements AutoCloseable {
     }
 
     /**
-     * Standard input of the shell. A PipedInputStream would not work: it breaks when the thread
-     * that wrote last ends.
+     * Standard input of the shell. A PipedInputStream would not work: it fails as soon as the last
+     * thread that wrote to it has ended.
      */
     private static final class Input extends InputStream {
         private static final byte[] END = new byte[0];

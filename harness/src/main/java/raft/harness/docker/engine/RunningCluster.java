@@ -14,7 +14,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * A cluster of containers that another process started on this engine, described by its labels.
+ * A cluster of containers that another process started on this Docker engine. The data comes from
+ * the containers' labels and ports.
  *
  * @param run the run's ID
  * @param pid the process that started it; only this process can inject and heal faults
@@ -30,7 +31,7 @@ public record RunningCluster(
         String record,
         Map<String, InetSocketAddress> clients,
         Map<String, InetSocketAddress> http) {
-    /** Label on every object; its value is the run's folder. */
+    /** Label on the run's Docker objects; its value is the run's folder. */
     static final String RECORD = "raftlab.record";
 
     /** Label on the container that owns a node's network; its value is the node's name. */

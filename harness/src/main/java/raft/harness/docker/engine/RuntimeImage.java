@@ -127,7 +127,7 @@ enum RuntimeImage {
                     "jlink failed: " + (lines.isEmpty() ? "" : lines.getLast().strip()));
         }
         Files.delete(log);
-        // Only heaps above 32 GB need this class-data archive, a sixth of the runtime's size.
+        // Only heaps above 32 GB need this class-data archive. It takes up a sixth of the runtime.
         Files.deleteIfExists(work.resolve("jre/lib/server/classes_nocoops.jsa"));
     }
 }

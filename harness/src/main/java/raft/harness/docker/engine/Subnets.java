@@ -21,8 +21,9 @@ public final class Subnets {
     private Subnets() {}
 
     /**
-     * Returns up to {@code countMax} candidates that overlap with none of {@code taken}. Their
-     * order depends on the run, so runs that start together seldom choose the same one.
+     * Returns up to {@code countMax} candidates that overlap with none of {@code taken}. The search
+     * starts at a subnet that depends on {@code runId}, so concurrent runs seldom choose the same
+     * subnet.
      */
     public static List<String> candidates(String runId, Collection<String> taken, int countMax) {
         List<String> candidates = new ArrayList<>();
@@ -74,10 +75,10 @@ public final class Subnets {
     }
 
     /**
-     * Returns the networks in this machine's routing table. The engine does not check them, and a
-     * new bridge would hide a network with the same addresses. Networks larger than /16, such as a
-     * VPN's 10.0.0.0/8, are ignored: they might rule out every candidate, and our subnet hides only
-     * a small part of them.
+     * Returns the networks in this machine's routing table. The Docker engine accepts a subnet that
+     * overlaps with one of them, and the new bridge would then hide that network. Networks larger
+     * than /16, such as a VPN's 10.0.0.0/8, are ignored: they might rule out every candidate, and
+     * our subnet hides only a small part of them.
      */
     public static List<String> routed() {
         try {
@@ -88,8 +89,8 @@ public final class Subnets {
     }
 
     /**
-     * Reads Linux's routing table and returns its networks of size /16 or smaller, in the form
-     * 10.1.2.0/24.
+     * Reads Linux's routing table and returns its networks with a prefix of 16 bits or more, in the
+     * form 10.1.2.0/24.
      */
     static List<String> routes(String table) {
         List<String> networks = new ArrayList<>();

@@ -28,8 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>There are two modes (see {@code docker/faults/run}). In the first, the wall clock is wrong by
  * an offset, which can change while the process runs. In the second, all clocks run at a wrong
  * rate, which is fixed when the process starts. A node's offset is the sum of all its active jumps
- * and strobes (jumps that switch on and off). Offsets must be changed only in the {@link Lane} for
- * clocks, and a rate only in its node's lane.
+ * and strobes (jumps that switch on and off). Change offsets only from the thread ({@link Lane})
+ * for clock faults. Change a node's rate only from that node's fault thread.
  */
 final class Clocks {
 
@@ -41,7 +41,9 @@ final class Clocks {
 
     private static final long PAUSE_MILLIS = 50;
 
-    /** On an idle machine the first sample is precise enough; a busy one needs more attempts. */
+    /**
+     * On an idle machine the first sample is precise enough; a busy machine needs more attempts.
+     */
     private static final long SAMPLE_TRIES = 30;
 
     private static final long HOST_DRIFT_MILLIS_MAX = 200;
@@ -49,8 +51,8 @@ final class Clocks {
     private static final long RATE_PATIENCE_MILLIS = 15_000;
 
     /**
-     * Required precision of a rate measurement. The time between two clock readings has an upper
-     * and a lower bound; this is their largest accepted ratio.
+     * Required precision of a rate measurement. The real time between two clock readings is known
+     * only as a range. Its upper bound should be at most this many times its lower bound.
      */
     private static final double RATE_SHARPNESS = 1.04;
 
@@ -114,7 +116,7 @@ final class Clocks {
             FaultOutcome outcome = prove(nodes);
             if (!known) {
                 List<String> evidence = new ArrayList<>(outcome.evidence());
-                evidence.add("it was healed before");
+                evidence.add("the fault was healed before");
                 return new FaultOutcome(outcome.status(), evidence);
             }
             return outcome;
@@ -154,7 +156,10 @@ final class Clocks {
         }
     }
 
-    /** Checks that both clocks of the node run at this rate, measured over at least one second. */
+    /**
+     * Checks that the node's wall clock and monotonic clock run at this rate, measured over at
+     * least one second.
+     */
     FaultOutcome proveRate(String node, int ratePercent) {
         long firstAsked = System.nanoTime();
         NodeStatus.Clock first = clock(node);
@@ -311,9 +316,9 @@ final class Clocks {
     }
 
     private String host() {
-        return "this machine's clock moved by "
+        return "this machine's wall clock moved by "
                 + hostDriftMillis()
-                + " ms against its monotonic clock since the run began";
+                + " ms relative to its monotonic clock since the run began";
     }
 
     private long hostDriftMillis() {

@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 
 /**
  * Reads what the kernel says about a process's control group (cgroup). Supports version 1, which
- * has one tree for each controller, and version 2, which has one tree for all. The result is empty
- * if the engine runs on another machine or the files cannot be read.
+ * has one tree for each controller, and version 2, which has one tree for all. The methods return
+ * an empty result if the Docker engine runs on another machine or the files cannot be read.
  */
 final class ControlGroup {
     /** A value of the control group, with the name of its file in each version. */
@@ -46,7 +46,7 @@ final class ControlGroup {
     }
 
     /**
-     * Returns the whole text of the file.
+     * Returns the whole text of the file that holds {@code fact}.
      *
      * @param pid null or 0 if the process is not running
      * @return "" if the file cannot be read
@@ -63,7 +63,10 @@ final class ControlGroup {
         }
     }
 
-    /** Returns the first number in the file, or -1 if there is no limit. */
+    /**
+     * Returns the first number in the file for {@code fact}, or -1 if the file says "max" (no
+     * limit).
+     */
     OptionalLong number(@Nullable Long pid, Fact fact) {
         String text = text(pid, fact);
         if (text.isEmpty()) {

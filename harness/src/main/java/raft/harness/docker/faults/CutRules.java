@@ -10,12 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes and reads the iptables rules of one receiving pod.
+ * Writes and reads the iptables rules that filter one pod's incoming packets.
  *
- * <p>All rules are in a chain of our own, so removing them cannot affect other rules. The chain
- * counts each peer's probes twice: when they arrive, and again after the rules that drop packets. A
- * probe that was counted only the first time was dropped by the rule in between. This proves a cut;
- * the mere presence of a rule would not.
+ * <p>All rules are in a chain of our own, so removing them cannot affect other rules. Peers send
+ * test packets, called probes. The chain counts each peer's probes twice: when they arrive, and
+ * again after the rules that drop packets. A probe that was counted only the first time was dropped
+ * by the rule in between. This proves a cut; the mere presence of a rule would not.
  */
 public final class CutRules {
     public static final String CHAIN = "RAFTLAB";
@@ -51,7 +51,8 @@ public final class CutRules {
         peers.forEach((name, address) -> text.append(probe(name, address, "arrived", "")));
         if (peers.values().stream().anyMatch(address -> address.indexOf(':') >= 0)) {
             // IPv6 neighbours find each other's link address with ICMPv6. (IPv4 uses ARP, which
-            // these rules do not see.) Dropping it would also break the open direction of a one-way
+            // these rules do not see.) Dropping these ICMPv6 packets would also break the open
+            // direction of a one-way
             // cut.
             text.append(neighbourDiscovery(135)).append(neighbourDiscovery(136));
         }
@@ -81,8 +82,8 @@ public final class CutRules {
                                 .append(" -j DROP\n");
                     }
                 });
-        // Drop the probe here: otherwise the pod would answer "unreachable", which is traffic that
-        // no fault asked for.
+        // Drop the probe after counting it. Otherwise the pod would answer "unreachable", which
+        // adds needless traffic.
         peers.forEach((name, address) -> text.append(probe(name, address, "passed", " -j DROP")));
         return text.append("COMMIT\n").toString();
     }

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /**
  * Drops packets on the links of one cluster, either all of them or some at random.
  *
- * <p>The rules always follow from the set of active faults: every change rewrites our whole
+ * <p>The firewall rules are always computed from all active faults: every change rewrites our whole
  * iptables chain in every pod. If two cuts share a link, it stays closed until both are healed.
  * Must be called only in the {@link Lane} for the network.
  */
@@ -34,8 +34,8 @@ final class Cuts {
     private static final long COMMAND_MILLIS = 10_000;
 
     /**
-     * Maximum number of attempts to get a probe across every link. The first packet may be delayed
-     * while the kernel looks up the neighbour's hardware address.
+     * Maximum number of attempts to get a probe (a test packet) across every link. The first packet
+     * may be delayed while the kernel looks up the neighbour's hardware address.
      */
     private static final int PROBE_ROUNDS = 10;
 
@@ -102,15 +102,15 @@ final class Cuts {
 
     FaultOutcome cut(long fault, List<Link> links) {
         active.put(fault, new Dropping(List.copyOf(links), 100));
-        return applyAndProve("cut");
+        return applyAndProve("the cut");
     }
 
     FaultOutcome lose(long fault, List<Link> links, int percent) {
         active.put(fault, new Dropping(List.copyOf(links), percent));
-        return applyAndProve("lossy");
+        return applyAndProve("adding packet loss");
     }
 
-    /** Cuts or opens the links without a proof, for links that change too fast for one. */
+    /** Cuts or opens the links, but sends no probes. Flapping links change too fast for a proof. */
     void flip(long fault, List<Link> links, boolean cut) {
         if (cut) {
             active.put(fault, new Dropping(List.copyOf(links), 100));
@@ -129,11 +129,13 @@ final class Cuts {
         if (dropping == null) {
             return Findings.of(Status.SKIPPED, "this fault has no cut left to heal");
         }
-        FaultOutcome healed = applyAndProve("healed");
+        FaultOutcome healed = applyAndProve("healing");
         String failure = failedFlips.remove(fault);
         return failure == null
                 ? healed
-                : Findings.of(Status.INDETERMINATE, "the links did not always flap: " + failure);
+                : Findings.of(
+                        Status.INDETERMINATE,
+                        "an attempt to cut or reopen the links failed: " + failure);
     }
 
     /** Removes all cuts and our chains. Returns one sentence for each problem. */
@@ -231,8 +233,8 @@ final class Cuts {
 
     /**
      * Proves the state of all links with probes. It tests every directed pair of nodes, because a
-     * filter that cuts too much is as wrong as one that cuts too little. The counters start at 0
-     * because the rules are new.
+     * filter that cuts too much is as wrong as one that cuts too little. The firewall rules count
+     * the probes; their counters start at 0 because the rules were just rewritten.
      */
     private FaultOutcome prove(String what, Set<Link> blocked, Map<Link, Double> loss)
             throws IOException {
@@ -268,7 +270,7 @@ final class Cuts {
                 evidence.add(family + " probes never arrived on " + names(lost));
             }
             if (!dropped.equals(blocked)) {
-                evidence.add("expected to be blocked when " + what + ": " + names(blocked));
+                evidence.add("links that should be blocked after " + what + ": " + names(blocked));
             }
         }
         return new FaultOutcome(asExpected ? Status.INSTALLED : Status.INDETERMINATE, evidence);
@@ -286,7 +288,10 @@ final class Cuts {
         return extreme ? 5 * LOSS_PROBES : LOSS_PROBES;
     }
 
-    /** Whether the loss is within four standard deviations of the expected value, and not 0. */
+    /**
+     * Whether the loss is above 0 and close to the expected value: within four standard deviations
+     * plus one percentage point.
+     */
     private static boolean isAbout(
             double percent, double wantedPercent, CutRules.@Nullable Count count) {
         if (count == null || percent <= 0) {

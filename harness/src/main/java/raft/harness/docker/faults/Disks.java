@@ -19,16 +19,16 @@ import java.util.TreeSet;
 /**
  * Injects disk faults into one node. Damage to files happens while the process is down. Other
  * faults change how the disk behaves while the process runs, through the library {@code
- * docker/faults/disk.c}. The library also records which bytes were synced. The node's files are
- * reached from the pod's other container, at {@value #FILES}. Must be called only in the node's
- * {@link Lane}.
+ * docker/faults/disk.c}. The library also records which bytes were synced. This class runs its
+ * commands in the pod's container for network and faults, which sees the node's files at {@value
+ * #FILES}. Call its methods only in the node's {@link Lane}.
  */
 public final class Disks {
 
     /** File that fills up a small volume. */
     private static final String FILLER = "/node/.filler";
 
-    /** Folder where the pod's other container sees the node's files. */
+    /** Folder where the pod's container for network and faults sees the node's files. */
     public static final String FILES = "/node";
 
     private static final String LOG_FILES = FILES + "/wal-*.log";
@@ -153,9 +153,9 @@ public final class Disks {
                                         COMMAND_MILLIS)
                                 .strip());
         if (left != 0) {
-            throw new IOException(left + " bytes of " + file + " are not zero again");
+            throw new IOException(left + " bytes of " + file + " are still not zero");
         }
-        return " holds zeros from " + from + " to " + to + " again";
+        return " holds zeros from byte " + from + " to " + to;
     }
 
     private List<Unsynced> awaitUnsynced() throws IOException {
@@ -300,8 +300,9 @@ public final class Disks {
     }
 
     /**
-     * Returns the position after the last byte that is not zero: the log is filled with zeros in
-     * advance. The tool 'od' prints a star in place of repeated lines.
+     * Returns the position after the last byte that is not zero. The data ends there, because log
+     * files are filled with zeros in advance. The awk script must handle the star that 'od' prints
+     * in place of repeated lines.
      */
     private long dataEnd(String file) throws IOException {
         return Long.parseLong(
@@ -361,7 +362,7 @@ public final class Disks {
             return found(Status.SKIPPED, "had no such fault");
         }
         if (!full.isEmpty()) {
-            return found(Status.INSTALLED, "stays full, fault " + full.first() + " holds it");
+            return found(Status.INSTALLED, "stays full because of fault " + full.first());
         }
         pod.shell().check("rm -f " + FILLER, COMMAND_MILLIS);
         long free = freeKilobytes();
@@ -485,11 +486,11 @@ public final class Disks {
                     long now = awaitMore(SLOWED, before)[SLOWED];
                     return found(
                             now > before ? Status.INSTALLED : Status.INDETERMINATE,
-                            "syncs take "
+                            "now needs "
                                     + sum
-                                    + " ms longer; "
+                                    + " ms longer for each sync; "
                                     + (now - before)
-                                    + " were slowed so far");
+                                    + " syncs were slowed so far");
                 });
     }
 
@@ -504,10 +505,11 @@ public final class Disks {
                     set(SLOW, sum);
                     return found(
                             words()[SLOW] == sum ? Status.INSTALLED : Status.INDETERMINATE,
-                            words[SLOWED]
-                                    + " syncs were slow; now they take "
+                            "had "
+                                    + words[SLOWED]
+                                    + " slow syncs; the delay for each sync is now "
                                     + sum
-                                    + " ms longer");
+                                    + " ms");
                 });
     }
 

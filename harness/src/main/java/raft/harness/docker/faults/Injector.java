@@ -79,8 +79,8 @@ public final class Injector implements AutoCloseable {
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
     /**
-     * Faults that may make a node exit, even after a restart. While a node is listed here, its exit
-     * does not count as a crash.
+     * Pairs of a fault and a node that this fault may cause to exit, even after a restart. While a
+     * node is in this set, its exit does not count as a crash.
      */
     private final Set<Danger> dangers = ConcurrentHashMap.newKeySet();
 
@@ -209,7 +209,8 @@ public final class Injector implements AutoCloseable {
         return switch (fault.action()) {
             case FaultAction.Cut ignored -> network.submit(() -> cuts.heal(id));
             case FaultAction.Flap ignored ->
-                    stopAlternating(id, network, () -> cuts.heal(id), "cut and opened");
+                    stopAlternating(
+                            id, network, () -> cuts.heal(id), "the links were cut or restored");
             case FaultAction.PacketLoss ignored -> network.submit(() -> cuts.heal(id));
             case FaultAction.PacketRate ignored -> network.submit(() -> shaping.heal(id));
             case FaultAction.Packets ignored -> network.submit(() -> packetQueues.heal(id));
@@ -221,7 +222,7 @@ public final class Injector implements AutoCloseable {
             case FaultAction.ClockJump(var names, long offset) ->
                     time.submit(() -> clocks.heal(id, names));
             case FaultAction.ClockStrobe(var names, long offset, long period) ->
-                    stopAlternating(id, time, () -> clocks.heal(id, names), "jumped");
+                    stopAlternating(id, time, () -> clocks.heal(id, names), "the clocks jumped");
             case FaultAction.ClockDrift(var names, int percent) -> drift(id, names, 100);
             case FaultAction.ClockReset ignored -> CompletableFuture.completedFuture(NOTHING_LEFT);
             case FaultAction.LogDamage damage ->
@@ -322,7 +323,7 @@ public final class Injector implements AutoCloseable {
             case FaultAction.Clock _, FaultAction.Disk _ ->
                     controlled ? "" : "this fault needs a library that only our own node loads";
             case FaultAction.AddVoter(String name) when !nodes.containsKey(name) ->
-                    "every node is a voter already, and there is no pod for " + name;
+                    "there is no pod for " + name + "; only a spare or removed node can be added";
             case FaultAction.Membership ignored -> administrable ? "" : notAdministrable();
             case FaultAction.RaftCommand ignored -> administrable ? "" : notAdministrable();
             default -> "";
@@ -330,7 +331,7 @@ public final class Injector implements AutoCloseable {
     }
 
     private String notAdministrable() {
-        return "the system " + system.name() + " has no request that causes this fault";
+        return "this fault needs our client protocol, which " + system.name() + " does not speak";
     }
 
     private static Family familyOf(FaultAction action) {
@@ -364,8 +365,8 @@ public final class Injector implements AutoCloseable {
     }
 
     /**
-     * Heals a fault that may end a node. A process that survived the fault may still end because of
-     * it, so only the end of a later process counts as a crash.
+     * Heals a fault that may end a node. The node's current process may still exit because of the
+     * fault. So an exit counts as a crash only after the node has been restarted.
      */
     private CompletableFuture<FaultOutcome> healDanger(
             long id, List<String> names, Function<Node, FaultOutcome> work) {
@@ -409,7 +410,8 @@ public final class Injector implements AutoCloseable {
     }
 
     /**
-     * After a successful start, waits for proof that the other nodes have repaired this node's log.
+     * After a successful start, waits up to {@link #REPAIR_MILLIS} for proof that the other nodes
+     * have repaired this node's log.
      */
     private FaultOutcome proveRepaired(Node node, FaultOutcome started) {
         if (started.status() != Status.INSTALLED || !node.process.isRunning()) {
@@ -435,7 +437,8 @@ public final class Injector implements AutoCloseable {
     }
 
     /**
-     * Returns the sets of voters that the nodes know, or the initial members if no node answers.
+     * Returns the sets of voters that the nodes know, or the initial members if no node reports any
+     * voters.
      */
     private Set<List<String>> configurations() {
         Set<List<String>> known = new HashSet<>();
@@ -543,7 +546,7 @@ public final class Injector implements AutoCloseable {
                         });
     }
 
-    /** Switches an active fault off and on again, every half period. */
+    /** Toggles an active fault between on and off every half period. */
     private void alternate(long id, long periodMillis, Lane lane, Consumer<Boolean> change) {
         AtomicLong turns = new AtomicLong();
         long half = Math.max(1, periodMillis / 2);
@@ -566,7 +569,7 @@ public final class Injector implements AutoCloseable {
 
     private CompletableFuture<FaultOutcome> stopAlternating(
             long id, Lane lane, Supplier<FaultOutcome> heal, String what) {
-        // Remove the entry first, or a turn queued after the heal could inject the fault again.
+        // Remove the alternation first. Otherwise the timer could switch the healed fault on again.
         Alternation alternation = alternations.remove(id);
         CompletableFuture<FaultOutcome> healed = lane.submit(heal);
         if (alternation == null) {

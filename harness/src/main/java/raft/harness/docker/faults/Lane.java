@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * One thread that runs tasks one after another. Faults in the same lane never overlap, so they need
+ * One thread that runs tasks one after another. Tasks in the same lane never overlap, so they need
  * no locks.
  */
 final class Lane implements AutoCloseable {
@@ -26,7 +26,7 @@ final class Lane implements AutoCloseable {
     }
 
     /**
-     * Cancels waiting tasks, interrupts the current one, and waits up to two seconds for it to end.
+     * Drops waiting tasks, interrupts the current one, and waits up to two seconds for it to end.
      */
     @Override
     public void close() {

@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Kills, starts, pauses and resumes the process of one node, and proves each change. Several faults
- * may keep the same node down or paused; the node runs again when the last of them is healed. Must
- * be called only in the node's {@link Lane}.
+ * may keep the same node down or paused; the node runs again when the last of them is healed. Call
+ * this class only from the node's fault thread, its {@link Lane}.
  */
 final class NodeProcess {
     /** Exit code of a process that SIGKILL ended: 128 + 9. */
@@ -61,7 +61,9 @@ final class NodeProcess {
         return guarded(() -> restartNow(fault));
     }
 
-    /** Sends SIGTERM and gives the node ten seconds to exit. {@link #restart} heals it. */
+    /**
+     * Sends SIGTERM and gives the node ten seconds to exit. {@link #restart} starts the node again.
+     */
     FaultOutcome stop(long fault) {
         return guarded(() -> stopNow(fault));
     }
@@ -94,7 +96,7 @@ final class NodeProcess {
     String tryStart(long fault, long timeoutMillis) throws IOException {
         killedBy.remove(fault);
         if (!killedBy.isEmpty()) {
-            return "stays down, fault " + killedBy.first() + " holds it";
+            return "stays down because of fault " + killedBy.first();
         }
         start();
         boolean ended = false;
@@ -121,7 +123,7 @@ final class NodeProcess {
                     if (!killedBy.isEmpty()) {
                         return found(
                                 Status.INSTALLED,
-                                how + ", but stays down: fault " + killedBy.first() + " holds it");
+                                how + ", but stays down because of fault " + killedBy.first());
                     }
                     ContainerState state = state();
                     if (isRunning(state)) {
@@ -172,7 +174,7 @@ final class NodeProcess {
         }
     }
 
-    /** Resumes or starts the node, whatever fault held it and even if it crashed. */
+    /** Resumes or starts the node, no matter why it is paused or down. */
     FaultOutcome recover() {
         return guarded(
                 () -> {
@@ -197,7 +199,8 @@ final class NodeProcess {
         try {
             return work.run();
         } catch (IOException | RuntimeException e) {
-            return found(Status.INDETERMINATE, "the engine failed: " + Engine.rootMessage(e));
+            return found(
+                    Status.INDETERMINATE, "the Docker engine failed: " + Engine.rootMessage(e));
         }
     }
 
@@ -210,7 +213,7 @@ final class NodeProcess {
                         "was not running any more (exit code " + before.getExitCodeLong() + ")");
             }
             killedBy.add(fault);
-            return proveDead("was already dead, held by fault " + killedBy.first(), false);
+            return proveDead("was already dead because of fault " + killedBy.first(), false);
         }
         killedBy.add(fault);
         harmed = true;
@@ -243,7 +246,7 @@ final class NodeProcess {
                         + " with exit code "
                         + exitCode
                         + ", its client port "
-                        + (silent ? "refuses" : "still accepts"));
+                        + (silent ? "refuses connections" : "still accepts connections"));
     }
 
     private FaultOutcome proveDead(String how, boolean bySigkill) throws IOException {
@@ -262,7 +265,7 @@ final class NodeProcess {
                         + " with exit code "
                         + exitCode
                         + ", its client port "
-                        + (silent ? "refuses" : "still accepts"));
+                        + (silent ? "refuses connections" : "still accepts connections"));
     }
 
     /**
@@ -279,11 +282,11 @@ final class NodeProcess {
             return found(Status.SKIPPED, "was not killed by this fault");
         }
         if (!killedBy.isEmpty()) {
-            return found(Status.INSTALLED, "stays down, fault " + killedBy.first() + " holds it");
+            return found(Status.INSTALLED, "stays down because of fault " + killedBy.first());
         }
         ContainerState before = state();
         if (isRunning(before)) {
-            return found(Status.INDETERMINATE, "was running before it was started again");
+            return found(Status.INDETERMINATE, "should have been down, but was already running");
         }
         start();
         ContainerState after = state();
@@ -341,7 +344,8 @@ final class NodeProcess {
         if (!isRunning(state)) {
             return found(Status.SKIPPED, "cannot be frozen, it is " + state.getStatus());
         }
-        pausedBy.add(fault); // Do this first: the pause may succeed even if its answer is lost.
+        pausedBy.add(
+                fault); // Do this first: the pause may succeed even if Docker's answer is lost.
         if (!isPaused(state)) {
             engine.commands().pauseContainerCmd(pod.nodeContainer()).exec();
         }
@@ -370,7 +374,7 @@ final class NodeProcess {
             return found(Status.INSTALLED, "is not frozen any more, because it was killed");
         }
         if (!pausedBy.isEmpty()) {
-            return found(Status.INSTALLED, "stays frozen, fault " + pausedBy.first() + " holds it");
+            return found(Status.INSTALLED, "stays frozen because of fault " + pausedBy.first());
         }
         if (!isPaused(state)) {
             return found(Status.INDETERMINATE, "was resumed early by another program");
@@ -383,8 +387,8 @@ final class NodeProcess {
     }
 
     /**
-     * Returns the kernel's own view of the freezer, or "" if its control groups cannot be read from
-     * here.
+     * Returns a clause that says whether the kernel's cgroup freezer has frozen the process, or ""
+     * if the cgroup cannot be read.
      */
     private static String freezer(ContainerState state) {
         String said = new ControlGroup().text(state.getPidLong(), ControlGroup.Fact.FREEZER);

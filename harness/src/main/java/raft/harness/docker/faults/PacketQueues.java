@@ -29,23 +29,23 @@ import java.util.stream.Collectors;
  * a small program in the pod (docker/faults/packets.c), which decides when and how they continue.
  * This replaces the kernel's netem, which many kernels lack.
  *
- * <p>As in {@link Cuts}, the rules follow from the set of active faults. If several faults affect a
- * link, they are applied one after another, and each can be healed alone. Must be called only in
- * the network's {@link Lane}.
+ * <p>As in {@link Cuts}, the iptables rules are computed from all active faults. If several faults
+ * affect a link, they are applied one after another, and each can be healed alone. Must be called
+ * only in the network's {@link Lane}.
  */
 final class PacketQueues {
     static final String NO_QUEUE =
-            "not supported by this kernel or the pods' image (no NFQUEUE; modprobe"
-                    + " nfnetlink_queue xt_NFQUEUE if they are modules)";
+            "not supported by this kernel or the pods' image (no NFQUEUE; try 'modprobe"
+                    + " nfnetlink_queue xt_NFQUEUE')";
 
     private static final long COMMAND_MILLIS = 20_000;
     private static final int PROBES_MIN = 50;
     private static final int PROBES_MAX = 2_500;
 
     /**
-     * Longest delay, including jitter, for which a proof waits until the probes arrive. A longer
-     * delay is proven if no probe arrives within {@link #SILENCE_MILLIS}. That wait is much shorter
-     * than this limit, because jitter lets some packets arrive early.
+     * To prove a delay, this class sends probe packets. If delay plus jitter is at most this limit,
+     * it waits for them to arrive. A longer delay counts as proven if no probe arrives within
+     * {@link #SILENCE_MILLIS}.
      */
     private static final int WAIT_MILLIS_MAX = 6_000;
 
@@ -61,8 +61,8 @@ final class PacketQueues {
     private final SortedMap<Long, Packets> active = new TreeMap<>();
 
     /**
-     * For each node, the faults ({@link PacketRules#stage}) that its program applies now, by queue
-     * number.
+     * For each node, the faults ({@link PacketRules#stage}) that packets.c now applies in its pod,
+     * by queue number.
      */
     private final Map<String, SortedMap<Integer, String>> running = new ConcurrentHashMap<>();
 
@@ -102,7 +102,9 @@ final class PacketQueues {
         }
     }
 
-    /** Removes all rules and programs. Returns one sentence for each problem. */
+    /**
+     * Removes the rules and stops packets.c in every pod. Returns one sentence for each problem.
+     */
     List<String> removeAll() {
         active.clear();
         return List.copyOf(everyPod.failures(this::remove).values());
@@ -122,8 +124,8 @@ final class PacketQueues {
 
     private void applyAll() throws IOException {
         everyPod.check(this::apply);
-        // Reset the counters only now: a program that ended has released old packets, which must
-        // not count.
+        // Reset the arrival counters last. When packets.c ends, it releases the packets that it
+        // still holds, and those must not count.
         everyPod.check(this::countArrivals);
     }
 
@@ -132,7 +134,8 @@ final class PacketQueues {
         if (wanted.equals(running.getOrDefault(sender.node(), new TreeMap<>()))) {
             return;
         }
-        // Forget the old stages first: if a command fails, the pod's state is unknown.
+        // First forget which faults the pod applied: if a command fails, the pod's state is
+        // unknown.
         running.remove(sender.node());
         if (wanted.isEmpty()) {
             for (String tool : tools(sender)) {
@@ -329,8 +332,8 @@ final class PacketQueues {
     private static String words(Seen seen, Packets packets) {
         return String.format(
                 Locale.ROOT,
-                "%d sent, %d arrived; of %d packets in total %d were held (for %.1f ms on"
-                        + " average, at least %.1f), %d doubled, %d corrupted; expected: %s",
+                "%d sent, %d arrived; of %d packets that entered the queue, %d were held (%.1f ms"
+                        + " on average, at least %.1f), %d doubled, %d corrupted; expected: %s",
                 seen.sent,
                 seen.arrived,
                 seen.seen(),

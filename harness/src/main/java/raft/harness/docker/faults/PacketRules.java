@@ -10,9 +10,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Writes and reads the shell commands that {@link PacketQueues} runs in a pod. They set rules that
- * hand packets to the program of {@code docker/faults/packets.c}, and rules that count the arriving
- * probes.
+ * Builds the shell commands that {@link PacketQueues} runs in a pod, and parses their output. The
+ * commands set two kinds of iptables rules. The first kind hands packets to a helper program
+ * ({@code docker/faults/packets.c}). The second kind counts arriving probes, which are test packets
+ * that measure a link.
  *
  * <p>As in {@link CutRules}, all rules are in chains of our own. Arrivals are counted before any
  * filter, so a link can be measured even if another fault cuts it.
@@ -147,7 +148,10 @@ public final class PacketRules {
         return remove(tool, "-w -t mangle", "PREROUTING", ARRIVED);
     }
 
-    /** Removes a chain and the rules that jump to it. Succeeds even if neither exists. */
+    /**
+     * Returns a command that removes a chain and the rules that jump to it. The command succeeds
+     * even if neither exists.
+     */
     private static String remove(String tool, String table, String from, String chain) {
         return ("while %1$s %2$s -D %3$s -j %4$s 2>/dev/null; do :; done;"
                         + " if %1$s %2$s -n -L %4$s >/dev/null 2>&1; then"
@@ -155,7 +159,10 @@ public final class PacketRules {
                 .formatted(tool, table, from, chain);
     }
 
-    /** Starts the program, replacing a running one, and waits until it listens. */
+    /**
+     * Returns a command that starts or restarts the helper program and waits up to 5 s for it to
+     * listen.
+     */
     static String startProgram(SortedMap<Integer, String> stagesByQueue) {
         String queues =
                 stagesByQueue.entrySet().stream()
@@ -170,8 +177,9 @@ public final class PacketRules {
     }
 
     /**
-     * Stops the program, which releases all packets that it holds. The shell must be the one that
-     * started it, because only that one can wait for it.
+     * Returns a command that stops the helper program, which then releases all held packets. Run
+     * the command in the shell that started the program, because a shell can wait only for its own
+     * children.
      */
     static String stopProgram() {
         return "if [ -s %1$s ]; then kill $(cat %1$s) && wait $(cat %1$s); fi; rm -f %1$s %2$s"

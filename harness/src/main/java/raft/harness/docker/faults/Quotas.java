@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /**
  * Limits the processor time and memory of one node. If several faults set a limit, the lowest one
- * applies. Must be called only in the node's {@link Lane}.
+ * applies. Call it only from the thread of the node's {@link Lane}.
  */
 final class Quotas {
     private static final long PERIOD_MICROS = 100_000;
@@ -69,9 +69,10 @@ final class Quotas {
                     if (limit >= memoryBytes) {
                         return found(
                                 Status.SKIPPED,
-                                "uses so much memory that its normal limit of "
+                                "uses so much memory that the new limit would not be below its"
+                                        + " normal "
                                         + (memoryBytes >> 20)
-                                        + " MB is already lower");
+                                        + " MB");
                     }
                     memoryLimits.put(fault, limit);
                     return applyMemory();
@@ -103,7 +104,9 @@ final class Quotas {
         try {
             return work.run();
         } catch (IOException | RuntimeException e) {
-            return found(Status.INDETERMINATE, "the engine failed: " + Engine.rootMessage(e));
+            return found(
+                    Status.INDETERMINATE,
+                    "has unknown limits after an error: " + Engine.rootMessage(e));
         }
     }
 
@@ -125,9 +128,9 @@ final class Quotas {
                 (quota < 0
                                 ? "may use all processors"
                                 : "may use " + quota * 100 / PERIOD_MICROS + " % of a processor")
-                        + "; the engine says quota "
+                        + "; Docker reports a CPU quota of "
                         + seen
-                        + (kernel.isEmpty() ? "" : ", the kernel " + kernel.getAsLong()));
+                        + (kernel.isEmpty() ? "" : ", the kernel reports " + kernel.getAsLong()));
     }
 
     private FaultOutcome applyMemory() {
@@ -143,10 +146,10 @@ final class Quotas {
                 right ? Status.INSTALLED : Status.INDETERMINATE,
                 "may use "
                         + (limit >> 10)
-                        + " kB of memory; the engine says "
+                        + " kB of memory; Docker reports "
                         + seen
                         + " bytes"
-                        + (kernel.isEmpty() ? "" : ", the kernel " + kernel.getAsLong()));
+                        + (kernel.isEmpty() ? "" : ", the kernel reports " + kernel.getAsLong()));
     }
 
     private UpdateContainerCmd update() {

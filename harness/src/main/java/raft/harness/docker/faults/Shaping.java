@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 /**
  * Limits the bandwidth of packets that leave a pod, with the kernel's htb queue. Each peer has its
  * own class in the queue, so one link can be limited without slowing down clients. As in {@link
- * Cuts}, the whole queue of a pod follows from the set of active faults. Must be called only in the
- * network's {@link Lane}.
+ * Cuts}, each change rebuilds a pod's rules from all active faults. Call this class only from the
+ * {@link Lane} for network faults.
  */
 final class Shaping {
     static final String NO_HTB =
@@ -82,13 +82,16 @@ final class Shaping {
                 boolean wanted = isShaped(pod.node());
                 if (shaped != wanted) {
                     return Findings.of(
-                            Status.INDETERMINATE, pod.node() + " has the queue " + queue.strip());
+                            Status.INDETERMINATE,
+                            pod.node()
+                                    + " has an unexpected queue after healing: "
+                                    + queue.strip());
                 }
                 evidence.add(
                         pod.node()
                                 + (wanted
-                                        ? " is still shaped by another fault"
-                                        : " has its plain queue again"));
+                                        ? " still has a bandwidth limit from another fault"
+                                        : " has no bandwidth limit"));
             }
             return new FaultOutcome(Status.INSTALLED, evidence);
         } catch (IOException e) {

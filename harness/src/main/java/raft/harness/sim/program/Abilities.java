@@ -3,8 +3,8 @@ package raft.harness.sim.program;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The parts of the lab's extension of Maelstrom's protocol that a program supports, as reported in
- * its init_ok.
+ * The lab extends Maelstrom's protocol. This record says which parts of the extension a program
+ * supports. The program reports them in its init_ok message.
  *
  * @param extension whether it accepted the extension at all; if so, each message to the program
  *     also carries the time

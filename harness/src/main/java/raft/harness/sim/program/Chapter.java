@@ -15,7 +15,7 @@ public enum Chapter {
     /** The lab plays the leader, see {@link Conversations}. */
     LOG("the follower's log", 0, 0),
     REPLICATION("replication by a fixed leader", 3, 60),
-    /** Lost writes and stale reads do not count yet. */
+    /** The check of this chapter ignores lost writes and stale reads. */
     ELECTIONS("elections", 3, 20),
     LEADER_CHANGES("leaders change while clients write", 5, 60),
     CRASHES("crashes", 3, 60),

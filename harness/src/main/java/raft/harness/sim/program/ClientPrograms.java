@@ -31,13 +31,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Clients that are programs of the user. They get operations as JSON lines, like nodes started with
- * {@code --bin}, and forward them to the store under test.
+ * Runs the user's client programs. The lab sends them operations as JSON lines, in the protocol of
+ * {@code --bin}. The programs forward the operations to the store under test.
  *
- * <p>A program gets one request at a time, so it needs no threads. The first message that it
- * receives names its node and that node's address. If all programs of a node are busy, the lab
- * starts another one. The lab handles timeouts. If a program answers too late, the lab ignores the
- * answer and keeps using the program.
+ * <p>A program gets one request at a time, so it needs no threads. Each program talks to one node,
+ * and gets that node's name and address in the init message. If all programs of a node are busy,
+ * the lab starts another one, up to a limit. The lab ignores an answer that comes after the
+ * request's timeout.
  */
 public final class ClientPrograms implements SystemClients {
     private static final int PROGRAMS_PER_NODE_MAX = 16;
@@ -48,7 +48,7 @@ public final class ClientPrograms implements SystemClients {
     /** Pause before a crashed program is restarted, so that it does not crash in a tight loop. */
     private static final long RESTART_MILLIS = 500;
 
-    /** How long the programs may crash while the nodes start, before the lab aborts the run. */
+    /** At startup, the lab aborts the run if a node's programs keep crashing for this long. */
     private static final long CRASHING_MILLIS = 4_000;
 
     private static final long PROBE_NANOS = 2_000_000_000L;
@@ -69,8 +69,8 @@ public final class ClientPrograms implements SystemClients {
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
     /**
-     * The node that gets a client's writes after one was refused. The key is the node that the
-     * client is assigned to.
+     * Where clients send their writes after a write got error 11 (temporarily unavailable). The
+     * map's key is the node that the clients are assigned to.
      */
     private final Map<String, Node> writeTo = new HashMap<>();
 
@@ -446,7 +446,8 @@ public final class ClientPrograms implements SystemClients {
     }
 
     /**
-     * Reads and writes at one node until both work. Returns what is wrong, or "".
+     * Tries a read, a write and a cas at one node. Retries the read and the write until the
+     * deadline. Returns what is wrong, or "".
      *
      * @param refusing receives a more specific message if this node refuses writes; the user sees
      *     it only if another node works
@@ -521,7 +522,7 @@ public final class ClientPrograms implements SystemClients {
                             + named(node).address
                             + "): "
                             + answer.error()
-                            + "; name the right port with --port, or give it more time with"
+                            + "; check --port, or give the node more time with"
                             + " --startup";
                 }
                 try {

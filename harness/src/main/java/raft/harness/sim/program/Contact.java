@@ -20,7 +20,8 @@ public final class Contact {
     private Contact() {}
 
     /**
-     * Sends init to one process, offers the protocol extension, and ends the process.
+     * Starts one process, sends it init, and ends it. The init message offers the lab's protocol
+     * extension for virtual time (see docs/programs.md).
      *
      * <p>If this fails, it tries again without the extension: the program may not accept unknown
      * fields.

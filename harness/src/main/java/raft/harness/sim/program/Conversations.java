@@ -23,9 +23,10 @@ final class Conversations {
     private static final List<String> NODES = List.of(LEADER, NODE, "n3");
 
     /**
-     * A request, the expected answer and its reason. "10/6" means index 10, term 6; "add" lists the
-     * terms of new entries. For example: {@code term 8 after 10/6 add 8 8: no, its log ends at
-     * index 9}, or {@code term 9 vote for n3 with 10/6: yes, its log is as up to date}.
+     * One line of a conversation: a request, the expected answer, and the reason for that answer.
+     * "10/6" means index 10, term 6; "add" lists the terms of new entries. For example: {@code term
+     * 8 after 10/6 add 8 8: no, its log ends at index 9}, or {@code term 9 vote for n3 with 10/6:
+     * yes, its log is as up to date}.
      */
     private static final Pattern LINE =
             Pattern.compile(
@@ -132,7 +133,7 @@ final class Conversations {
             if (LiveSteps.isStep(answer) && parts.group("commit") != null && commit > compared) {
                 return "committed up to index "
                         + commit
-                        + ", but its leader has confirmed its log only up to index "
+                        + ", but the leader's message covers the log only up to index "
                         + compared;
             }
         }

@@ -25,27 +25,38 @@ public final class Course {
     /** Number of seeds for each earlier chapter, to catch regressions. */
     private static final int EARLIER_SEEDS = 4;
 
-    /** What to read after a rule was broken. It never gives the solution. */
+    /**
+     * What to read after a rule was broken, by the start of the rule's name. These hints never give
+     * the solution.
+     */
     private static final Map<String, String> READ_AGAIN =
             Map.ofEntries(
                     Map.entry(
                             "answers", "§5.3: when does a leader return the result to the client?"),
                     Map.entry("terms", "Figure 2, Rules for All Servers"),
                     Map.entry("up-to-date", "§5.4.1, last paragraph"),
-                    Map.entry("one vote", "Figure 2, RequestVote RPC, receiver 2"),
-                    Map.entry("one leader", "Figure 2, RequestVote RPC, receiver 2"),
+                    Map.entry(
+                            "one vote",
+                            "Figure 2, RequestVote RPC, Receiver implementation, step 2"),
+                    Map.entry(
+                            "one leader",
+                            "Figure 2, RequestVote RPC, Receiver implementation, step 2"),
                     Map.entry("election (", "§5.2: from whom does a candidate need votes?"),
                     Map.entry("election timer", "Figure 2, Rules for Followers"),
                     Map.entry("liveness (§5.2)", "§5.2: split votes and random timeouts"),
                     Map.entry("liveness", "Figure 2, Rules for Leaders: nextIndex"),
-                    Map.entry("commit index", "Figure 2, AppendEntries RPC, receiver 5"),
+                    Map.entry(
+                            "commit index",
+                            "Figure 2, AppendEntries RPC, Receiver implementation, step 5"),
                     Map.entry("durability", "Figure 2, State: persistent state on all servers"),
                     Map.entry("commit rule", "§5.4.2 and Figure 8"),
                     Map.entry(
                             "an entry in each term",
                             "§8: what a leader does at the start of its term"),
                     Map.entry("committed entries", "Figure 2, Rules for Leaders: matchIndex"),
-                    Map.entry("acknowledged", "Figure 2, AppendEntries RPC, receivers 3 and 4"),
+                    Map.entry(
+                            "acknowledged",
+                            "Figure 2, AppendEntries RPC, Receiver implementation, steps 3 and 4"),
                     Map.entry("log matching", "§5.3: the Log Matching Property"),
                     Map.entry("leader completeness", "§5.4.1 and §5.4.3"),
                     Map.entry("state machine safety", "§5.4.3"),

@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
  * A planned event in a cluster of programs.
  *
  * @param sequence number of the event; events at the same time happen in this order
- * @param cause number of the past event that caused this one, or 0
+ * @param cause the sequence number of the event that caused this one, or 0
  */
 record Event(long timeNanos, long sequence, long cause, What what) implements Comparable<Event> {
     sealed interface What {}
@@ -28,7 +28,7 @@ record Event(long timeNanos, long sequence, long cause, What what) implements Co
     /** A program's timer expires, and the lab wakes the program. */
     record Wake(ProgramNode node, int life, long timer) implements What {}
 
-    /** The time limit for the answer to init expires. */
+    /** A program's time to answer its first message, {@code init}, is up. */
     record InitDue(ProgramNode node, int life) implements What {}
 
     /** The next step of injecting or healing a fault. */

@@ -9,7 +9,8 @@ import java.util.List;
  *
  * @param millis time since the start of the run
  * @param seed for the random numbers of this process
- * @param offer whether to offer the protocol extension
+ * @param offer whether to offer the lab's extension of Maelstrom's protocol, which provides virtual
+ *     time and a disk (docs/programs.md)
  */
 record Init(String node, List<String> nodes, long millis, long seed, boolean offer) {
     private static final String CLIENT = "c0";
@@ -41,7 +42,10 @@ record Init(String node, List<String> nodes, long millis, long seed, boolean off
         return Message.of(CLIENT, node, body);
     }
 
-    /** Returns the init message for a client program. It includes the node's address. */
+    /**
+     * Returns the init message for a program given with --client. The message includes the address
+     * of the node that this client talks to.
+     */
     Message to(String address) {
         Message message = message();
         ObjectNode body = (ObjectNode) message.body();

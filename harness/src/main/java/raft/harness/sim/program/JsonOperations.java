@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Translates operations into requests of Maelstrom's workloads lin-kv and echo, and replies into
- * results.
+ * Translates operations into requests of Maelstrom's lin-kv and echo workloads. Also translates the
+ * replies into results.
  */
 final class JsonOperations {
     /** The types of requests. */

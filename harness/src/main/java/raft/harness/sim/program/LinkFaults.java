@@ -15,7 +15,7 @@ import java.util.Map;
  * delayed, duplicated or lost.
  */
 final class LinkFaults {
-    /** A link with a limited rate drops messages that would wait longer. */
+    /** A rate-limited link drops a message that would be queued for longer than this. */
     private static final long QUEUE_NANOS_MAX = 2_000_000_000L;
 
     private final Map<Link, List<Active>> byLink = new HashMap<>();
@@ -67,7 +67,7 @@ final class LinkFaults {
         byId.put(fault.id(), active);
         active.links.forEach(
                 link -> byLink.computeIfAbsent(link, _ -> new ArrayList<>()).add(active));
-        return "the lab delivers all messages; from now on: " + fault.action();
+        return "all messages pass through the lab, which now applies " + fault.action();
     }
 
     /** Heals a fault. Returns a sentence about its effect for the report. */

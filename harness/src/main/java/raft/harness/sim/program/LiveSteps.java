@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Runs the real processes of a node step by step. In a step, the process gets one line and answers
- * with messages, the last of type "step". The calling thread does all reading and writing, which is
- * faster than passing lines between threads.
+ * Runs a node's program as a real process, step by step. In a step, the process gets one line and
+ * answers with messages, the last of type "step". The calling thread does all reading and writing,
+ * which is faster than passing lines between threads.
  */
 class LiveSteps implements StepNode {
     /**

@@ -39,8 +39,8 @@ record Message(String line, String from, String to, JsonNode body) {
      * Parses a line that a program printed.
      *
      * <p>A line usually holds one message. If two threads print at the same time, a line can have
-     * several messages and the next one none. Some languages begin their output with a byte order
-     * mark.
+     * several messages and the next one none. A leading byte order mark is ignored, because some
+     * languages print one.
      */
     static List<Message> read(String line) throws NotAMessageException {
         String text = (line.startsWith("\uFEFF") ? line.substring(1) : line).strip();
@@ -82,7 +82,10 @@ record Message(String line, String from, String to, JsonNode body) {
         return new Message(tree.toString(), from, to, body);
     }
 
-    /** Returns the line with the time added, for programs that accepted the extension. */
+    /**
+     * Returns the line with the time added, for programs that accepted the lab's protocol extension
+     * (see {@link Abilities}).
+     */
     String at(long millis) {
         return "{\"time\":" + millis + "," + line.substring(line.indexOf('{') + 1);
     }

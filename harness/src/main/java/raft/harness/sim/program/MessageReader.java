@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 
 /** Reads the messages that a program prints. */
 final class MessageReader {
-    /** Maximum length of a line. A longer one is treated as endless output. */
+    /** Maximum length of a line. The reader gives up on a longer one, because it may never end. */
     private static final int LINE_BYTES_MAX = 16 << 20;
 
     private final InputStream in;

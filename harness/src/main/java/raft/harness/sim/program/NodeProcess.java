@@ -88,9 +88,9 @@ final class NodeProcess {
         return Signals.sendToGroup(process.pid(), signal);
     }
 
-    /** Kills the process and its group, and waits until the process is gone. */
+    /** Kills the process and its group, and waits up to 5 s for the process to end. */
     void kill() {
-        // This has no effect if the process has just ended.
+        // This is harmless if the process has just ended.
         signal(Signals.KILL);
         waitFor(KILL_MILLIS);
     }
@@ -122,8 +122,8 @@ final class NodeProcess {
     }
 
     /**
-     * Returns the log line that names the cause of a crash. Most languages print the stack trace
-     * before or after it.
+     * Returns the log line that names the cause of a crash. A stack trace may follow that line, so
+     * this method looks for typical crash messages. If there is none, it returns the last line.
      */
     static String cause(List<String> lines) {
         for (int i = lines.size() - 1; i >= 0; i--) {

@@ -17,9 +17,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The Raft state of a node, as far as the lab knows it. Either the program reports it in its steps,
- * or the lab derives it from the messages. The latter works only with the message names of
- * Maelstrom's Raft guide.
+ * The Raft state of a node, as far as the lab knows it. Either the program reports the state in its
+ * {@code step} messages (docs/programs.md), or the lab derives it from the messages between nodes.
+ * Deriving works only with the message names of Maelstrom's Raft guide.
  */
 final class NodeState {
     private static final int TRANSITIONS_MAX = 10_000;
@@ -43,7 +43,7 @@ final class NodeState {
 
     private boolean reportsLog;
 
-    /** Whether {@link #log} is the program's whole log, not only what changed since it started. */
+    /** Whether {@link #log} is the program's whole log, not only the changes since a restart. */
     private boolean knowsLog = true;
 
     /**

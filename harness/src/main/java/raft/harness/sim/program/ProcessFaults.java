@@ -20,8 +20,8 @@ final class ProcessFaults {
     private static final long TERM_NANOS = 2_000_000_000;
 
     /**
-     * How long a kill may wait for the next write to disk. After that, the process is killed
-     * anyway.
+     * Some kills are delayed until the program's next write to disk. If no write comes within this
+     * time, the process is killed anyway.
      */
     private static final long SAVE_NANOS = 300_000_000;
 
@@ -43,8 +43,8 @@ final class ProcessFaults {
         return FaultKind.impossible(
                 action ->
                         forgets && ends(action)
-                                ? "the program did not accept the disk folder, so it would forget"
-                                        + " everything; '--faults kill' kills it anyway"
+                                ? "the program does not say that it saves its state, so it could"
+                                        + " lose everything; '--faults kill' kills it anyway"
                                 : reason(action));
     }
 
@@ -70,15 +70,15 @@ final class ProcessFaults {
             case FaultAction.Disk _ ->
                     "the lab cannot damage the disks of programs started with --bin";
             case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
-                    "programs started with --bin share this machine";
+                    "the lab cannot limit the CPU or memory of programs started with --bin";
             case FaultAction.Membership _, FaultAction.RaftCommand _ ->
                     "Maelstrom's protocol has no admin requests";
         };
     }
 
     /**
-     * Runs the next step of a fault's injection or healing. Plans another step if it is not done
-     * yet.
+     * Runs the next step of a fault's injection or healing. If more steps are needed, schedules the
+     * next one.
      */
     void turn(Event.FaultChange change, LinkFaults links) {
         FaultAction action = change.fault.action();

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Ends every process that this lab started, even if the lab itself is killed.
+ * Ends the programs under test and all their child processes, even if the lab itself is killed.
  *
  * <p>Each program gets a mark, and all its descendants inherit it. The mark is a file size limit
  * that is too large to matter. A program may change its environment, process group or parent, but
@@ -26,7 +26,10 @@ import java.util.stream.Stream;
  * lab's temporary folders.
  */
 final class ProcessGuard {
-    /** The first digits of all marks of this lab. Each mark adds 8 digits and stays below 2^63. */
+    /**
+     * The first digits of all marks that this JVM assigns. Each mark adds 8 digits and stays below
+     * 2^63.
+     */
     private static final String LAB =
             "5" + ThreadLocalRandom.current().nextLong(1_000_000_000L, 10_000_000_000L);
 
@@ -35,8 +38,8 @@ final class ProcessGuard {
     private static final String FOLDER = "raftlab-" + LAB + "-";
 
     /**
-     * Folders in memory are enough, because no run of programs simulates a power loss. A sync takes
-     * no time there.
+     * Temporary folders are kept in memory, where a sync takes no time. This is safe, because the
+     * lab never simulates a power loss for programs.
      */
     private static final Path MEMORY = Path.of("/dev/shm");
 

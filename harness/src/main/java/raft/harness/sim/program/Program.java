@@ -19,13 +19,13 @@ public record Program(List<String> command) {
         command = List.copyOf(command);
     }
 
-    /** Finds the program of {@code --bin}. */
+    /** Finds the program that {@code --bin} names. */
     public static Program find(String bin, List<String> arguments) throws IOException {
         return find("--bin", bin, arguments);
     }
 
     /**
-     * Finds a program as a shell does: by its path, or by its name in PATH.
+     * Finds a program by its path, or by its name in PATH.
      *
      * <p>Nodes do not run in the current folder. So an argument that names an existing file is
      * replaced by its full path.

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Measures how many messages and steps per second the lab delivers between five small programs. */
+/**
+ * Measures how fast the lab runs five small programs: messages per second in real time, and steps
+ * per second in virtual time. In a step, one program handles one input.
+ */
 public final class ProgramBench {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");
     private static final long WARM_UP_NANOS = 2_000_000_000L;

@@ -45,7 +45,9 @@ import java.util.function.Consumer;
  * uses the real clock, {@link StepCluster} jumps from event to event.
  */
 abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
-    /** The "dest" of messages for the lab itself, such as the one that ends a step. */
+    /**
+     * The "dest" of messages for the lab itself, such as a program's report of its role and term.
+     */
     static final String LAB = "lab";
 
     /** The rule name for errors of a program that do not concern Raft. */
@@ -55,8 +57,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     private static final List<String> SERVICES = List.of("lin-kv", "seq-kv", "lww-kv", "lin-tso");
 
     /**
-     * Maximum extra delay of the second copy of a duplicated message. Copies that arrive together
-     * find no bugs, but a delayed duplicate of an old AppendEntries does.
+     * Maximum extra delay of the second copy of a duplicated message. The delay matters: some bugs
+     * show only if a copy of an old AppendEntries arrives after newer ones.
      */
     private static final long LATE_COPY_NANOS = 1_000_000_000;
 
@@ -86,8 +88,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     private Judgment broken = Judgment.VALID;
 
     /**
-     * The node that gets a client's writes after one was refused or got no answer. The key is the
-     * node that the client is assigned to.
+     * Where clients send their writes after a write was refused or got no answer. The key is the
+     * node that a client is assigned to; the value is the node to use instead.
      */
     private final Map<String, ProgramNode> writeTo = new HashMap<>();
 
@@ -106,7 +108,10 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     private long messageCount;
     private long nextSequence;
 
-    /** The number of the current event, or 0. */
+    /**
+     * The number of the event that is being handled. It is 0 between events, and always 0 in real
+     * time.
+     */
     long happeningNow;
 
     /**
@@ -351,7 +356,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         }
         // A read changes nothing, so the client may repeat it at the next node. A refused write
         // ends here: a retry elsewhere would hide a node that refuses a write but still applies it.
-        // Only the client's next write goes to the next node.
+        // The client sends its later writes to the next node.
         if (answer.another()) {
             ProgramNode next = after(request.node);
             if (!request.invocation.f().equals("read")) {
@@ -507,7 +512,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
             case Event.Reply reply -> answered(reply);
             case Event.GiveUp(Request request) -> {
                 if (!request.ended) {
-                    // The node may be a leader that is cut off. Its successor needs writes too.
+                    // The node may be a leader that is cut off. Try the next node, so that later
+                    // writes can reach the new leader.
                     if (!request.invocation.f().equals("read")) {
                         writeTo.put(request.invocation.node(), after(request.node));
                     }
@@ -534,12 +540,15 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
 
     private void limitLog(ProgramNode node) {
         if (NodeProcess.log(settings.folder(), node.name).toFile().length() > LOG_BYTES_MAX) {
-            broken(node + " prints endless text on standard error: its log has more than 1 GB");
+            broken(
+                    node
+                            + " prints endless text on standard error: its log file is larger than"
+                            + " 1 GB");
         }
     }
 
     void wake(Event.Wake wake) {
-        throw new IllegalStateException("programs in real time wake by themselves: " + wake);
+        throw new IllegalStateException("the lab wakes programs only in virtual time:  " + wake);
     }
 
     final ProgramNode named(String name) {

@@ -2,7 +2,10 @@ package raft.harness.sim.program;
 
 import raft.harness.judge.RaftRules;
 
-/** A node of a cluster of programs. It outlives its processes. */
+/**
+ * One node of a cluster that runs the user's program. This object stays the same when the node's
+ * process restarts.
+ */
 final class ProgramNode {
     final String name;
     final int number;
@@ -18,7 +21,7 @@ final class ProgramNode {
     /** Number of processes that the node has had. */
     int life;
 
-    /** Whether the current process has answered init. */
+    /** Whether the current process has answered the message "init". */
     boolean ready;
 
     ProgramNode(String name, int number, RaftRules rules) {

@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 /** Runs a program many times in virtual time. Each run can be repeated from its scenario. */
 public final class ProgramRuns {
     /**
-     * How long clients wait for an answer. It is short, so that clients write through a new leader
-     * while the old leader still answers. Only then do stale reads show.
+     * How long clients wait for an answer. A stale read shows only if clients write through a new
+     * leader while the old leader still answers. So clients must give up on a request quickly.
      */
     public static final long TIMEOUT_NANOS = 500_000_000;
 
@@ -47,7 +47,7 @@ public final class ProgramRuns {
     private final @Nullable Chapter chapter;
 
     /**
-     * @param abilities what the program supports; must include steps
+     * @param abilities what the program supports; {@link Abilities#steps} must be true
      */
     public ProgramRuns(Program program, Abilities abilities) {
         this(program, abilities, null);
@@ -58,21 +58,21 @@ public final class ProgramRuns {
      */
     public ProgramRuns(Program program, Abilities abilities, @Nullable Chapter chapter) {
         if (!abilities.steps()) {
-            throw new IllegalArgumentException("a program without steps has no virtual time");
+            throw new IllegalArgumentException("the program does not support virtual time");
         }
         this.program = program;
         this.abilities = abilities;
         this.chapter = chapter;
     }
 
-    /** Returns the program in the form in which the simulator runs nodes. */
+    /** Wraps the program so that the simulator can run it as the cluster's nodes. */
     public NodeCode code() {
         return code((_, steps) -> steps);
     }
 
     /**
-     * Like {@link #code}, but for time travel: remembered answers are replayed until the program's
-     * input differs, see {@link StepMemory}.
+     * Like {@link #code}, but for time travel. While a node gets the same input as in the previous
+     * run, its answers are replayed from {@link StepMemory}.
      */
     public NodeCode travelCode() {
         StepMemory memory = new StepMemory();
@@ -81,7 +81,7 @@ public final class ProgramRuns {
 
     /**
      * Gives a node's processes their own folder, because they may outlive the cluster's folder.
-     * Each answer includes what they printed on standard error, so that {@link StepMemory}
+     * Each answer includes what the process printed on standard error, so that {@link StepMemory}
      * remembers that text too.
      */
     private StepNode apart(ProgramNode node) {
@@ -167,7 +167,7 @@ public final class ProgramRuns {
     /**
      * Runs a scenario twice, to check that the program repeats its answers.
      *
-     * @return the first answer that differs, in one sentence, or ""
+     * @return a description of the first answer that differs, or ""
      */
     public String difference(Scenario scenario) {
         Map<String, List<String>> answers = new ConcurrentHashMap<>();
@@ -189,7 +189,7 @@ public final class ProgramRuns {
     }
 
     /**
-     * Returns the scenario of a seed: a network, and many short faults that may overlap.
+     * Generates a scenario from a seed: network settings, and many short faults that may overlap.
      *
      * @param nodes number of nodes, or 0 to let the seed decide
      */

@@ -12,8 +12,8 @@ import java.util.List;
  *
  * @param abilities what the program supports, as {@link Contact} found out
  * @param nodes the names of the nodes
- * @param seed seed for the network, and for the random numbers of programs that accept the
- *     extension
+ * @param seed seed for the network, and for the random numbers of programs that accept the lab's
+ *     protocol extension (see {@link Abilities})
  * @param killsAll whether kills are allowed even if the program keeps its state in memory
  * @param network delays, losses and duplicates that happen without any fault
  * @param folder folder in which the processes run, with their disks, logs and messages

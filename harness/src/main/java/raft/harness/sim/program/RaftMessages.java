@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * program uses the names of Maelstrom's Raft guide: {@code request_vote}, {@code append_entries},
  * and their answers with {@code _res}.
  *
- * <p>It also checks four rules. If the program keeps its state on disk, they also hold after a
+ * <p>It also checks four rules. If the program keeps its state on disk, the rules also hold after a
  * kill.
  *
  * <ul>
@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
  *   <li>A leader has the votes of a majority (§5.2).
  *   <li>A follower keeps the entries that it has acknowledged (§5.3), unless a leader of a newer
  *       term replaces them.
- *   <li>A node does not vote for a candidate whose log is older than these entries (§5.4.1).
+ *   <li>A node does not vote for a candidate whose log is older than the entries that the node has
+ *       acknowledged (§5.4.1).
  * </ul>
  */
 final class RaftMessages {
@@ -56,15 +57,15 @@ final class RaftMessages {
     private long messageCount;
 
     /**
-     * @param number when it was sent, as a count of all messages. If the program does not number
-     *     its messages: when it was received.
+     * @param number the request's position among all messages. It is assigned when the request is
+     *     sent, or on receipt if the answer has no in_reply_to.
      */
     record Request(long number, JsonNode body) {}
 
     /**
      * The last entry that a follower acknowledged.
      *
-     * @param life the process that acknowledged it, as in {@link ProgramNode#life}
+     * @param life the follower's {@link ProgramNode#life} when it acknowledged the entry
      * @param term the leader's term
      * @param entryTerm the entry's own term; 0 if the message does not say
      * @param number number of the message that acknowledged it
@@ -81,14 +82,14 @@ final class RaftMessages {
     /**
      * The newest vote of a node.
      *
-     * @param life the process that voted, as in {@link ProgramNode#life}
+     * @param life the node's {@link ProgramNode#life} when it voted
      */
     private record Vote(int life, long term, ProgramNode candidate) {}
 
     /**
      * The newest election of a candidate.
      *
-     * @param life the candidate's process, as in {@link ProgramNode#life}
+     * @param life the candidate's {@link ProgramNode#life} when it started the election
      * @param request its request_vote
      * @param voters the other nodes that granted their vote
      */
@@ -178,7 +179,7 @@ final class RaftMessages {
             return Judgment.VALID;
         }
         boolean sameTerm = answer.path("term").asLong(-1) == election.term;
-        // A vote of another term does not count, unless the candidate can match it to its request.
+        // A vote that names another term counts only if it has in_reply_to.
         if (sameTerm || !answer.has("term") || answer.has("in_reply_to")) {
             election.voters.add(voter);
         }
@@ -207,8 +208,8 @@ final class RaftMessages {
     }
 
     /**
-     * Checks the votes of a node that acts as a leader. If the lab saw no vote at all, the program
-     * may use other field names.
+     * Checks the votes of a node that acts as a leader. Skips the check if the lab saw no vote at
+     * all, because the program might use other field names.
      */
     private Judgment leads(ProgramNode leader, long term) {
         Election election = elections.get(leader);
@@ -250,13 +251,14 @@ final class RaftMessages {
                                 + " in term "
                                 + term
                                 + killed(voter, before.life)
-                                + ", and then for "
+                                + ", and then voted for "
                                 + candidate)
                 : Judgment.VALID;
     }
 
     /**
-     * Returns whether a node must still remember the promises of its process number {@code life}.
+     * Returns whether a node must still remember what it promised in the given {@link
+     * ProgramNode#life}.
      */
     private boolean isSame(ProgramNode node, int life) {
         return life == node.life || keepsState;
@@ -289,7 +291,7 @@ final class RaftMessages {
 
     /**
      * Remembers what a follower acknowledged. A heartbeat acknowledges nothing, because some
-     * correct programs accept heartbeats without checking their log.
+     * correct programs accept heartbeats without checking prev_log_index.
      */
     private void accepted(ProgramNode follower, Request request, long number) {
         long term = request.body.path("term").asLong(0);
@@ -329,8 +331,9 @@ final class RaftMessages {
     }
 
     /**
-     * Checks a follower that rejects entries: it must not have acknowledged the entry at
-     * prev_log_index. If the leader names another term for that entry, the leader is wrong.
+     * Checks a follower that rejects entries: the follower must not have acknowledged the entry at
+     * prev_log_index. If it has, and prev_log_term is not the term of that entry, the leader is
+     * wrong instead.
      */
     private Judgment rejected(
             ProgramNode follower, ProgramNode leader, Request request, JsonNode answer) {
@@ -341,7 +344,7 @@ final class RaftMessages {
                 || term != known.term
                 || answer.path("term").asLong(0) != term
                 || before > known.index
-                // A program with several threads may answer in another order.
+                // A program with several threads may answer requests out of order.
                 || request.number < known.number) {
             return Judgment.VALID;
         }

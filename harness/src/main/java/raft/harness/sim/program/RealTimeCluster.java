@@ -41,8 +41,8 @@ public final class RealTimeCluster extends ProgramCluster {
     private static final long END_MILLIS = 1_000;
 
     /**
-     * Maximum number of lines that wait for a program. If there are more, the program hangs or
-     * floods itself with messages.
+     * Maximum number of lines that a program has not read yet. More lines mean that the program
+     * hangs or floods itself with messages.
      */
     private static final int UNREAD_MAX = 100_000;
 
@@ -54,7 +54,10 @@ public final class RealTimeCluster extends ProgramCluster {
 
     private static final int SILENT_LINES = 10;
 
-    /** After this many messages in a row, planned events and the harness get their turn. */
+    /**
+     * After this many messages in a row, timed events and the caller of {@link #poll} get their
+     * turn.
+     */
     private static final int MESSAGES_PER_TURN = 256;
 
     private long startNanos = System.nanoTime();
@@ -83,7 +86,10 @@ public final class RealTimeCluster extends ProgramCluster {
         int messagesThisSecond;
         int linesThisSecond;
 
-        /** Time of its last message, and number of lines that it has received since. */
+        /**
+         * When the process sent its last message. {@link #unansweredCount} counts the lines that it
+         * has received since.
+         */
         long saidNanos;
 
         int unansweredCount;
@@ -212,7 +218,7 @@ public final class RealTimeCluster extends ProgramCluster {
             }
             case Incoming.Garbage(Life _, String problem) -> broken(node + " " + problem);
             case Incoming.Ended(Life life) -> {
-                // If a fault is stopping this node, isRunning cleans up after its process.
+                // If a fault is stopping this node, isRunning() cleans up instead.
                 if (current && node.killCount == 0) {
                     lives.set(node.number, null);
                     broken(

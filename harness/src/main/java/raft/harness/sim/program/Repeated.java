@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Checks that a program answers the same lines in the same way again. The first run records the
- * answers, the second run compares them.
+ * Checks that a program is deterministic: the same input lines must get the same answers. The first
+ * run records the answers, the second run compares them.
  */
 final class Repeated implements StepNode {
     /** Number of equal characters that are shown before a difference. */

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Kills a process just before it writes to its disk. It uses strace, which must be installed and
- * allowed to attach: as root, or with kernel.yama.ptrace_scope = 0.
+ * Kills a process just before it writes to its disk. This class uses strace, which must be
+ * installed and allowed to attach: as root, or with kernel.yama.ptrace_scope = 0.
  */
 final class SaveTrap {
     private static final Path STRACE = Path.of("/usr/bin/strace");

@@ -33,8 +33,8 @@ final class Signals {
     }
 
     /**
-     * Sends a signal to a process, or to a group if the number is negative. Returns false if it
-     * does not exist.
+     * Sends a signal to a process, or to a group if {@code pid} is negative. Returns false if there
+     * is no such process or group.
      */
     static boolean send(long pid, int signal) {
         if (pid == 0 || pid == -1 || pid == 1) {

@@ -27,7 +27,10 @@ class StepCluster extends ProgramCluster implements Steppable {
     private static final long CLIENT_MIN_NANOS = 20_000;
     private static final long CLIENT_MAX_NANOS = 200_000;
 
-    /** In the course, nodes have this long without faults to elect a leader and catch up. */
+    /**
+     * After the last fault, the nodes get this much time to elect a leader and catch up. Only the
+     * checks of docs/course use it.
+     */
     private static final long SETTLING_NANOS = 2_000_000_000;
 
     private final List<Seat> seats = new ArrayList<>();
@@ -279,7 +282,7 @@ class StepCluster extends ProgramCluster implements Steppable {
         return completion;
     }
 
-    /** Returns when the next event happens. Drops events that no longer have an effect first. */
+    /** Returns when the next event happens. Events that no longer have an effect are dropped. */
     @Override
     public long nextNanos() {
         while (!agenda.isEmpty() && isStale(agenda.first().what())) {
@@ -342,9 +345,9 @@ class StepCluster extends ProgramCluster implements Steppable {
     }
 
     /**
-     * In the course, checks that there is a leader and that all logs have caught up. This gives a
-     * precise error message. In other runs, the final reads are enough to show that the cluster
-     * works again.
+     * If the run checks a chapter of docs/course, demands that there is a leader and that all logs
+     * have caught up. This gives a precise error message. In other runs, the final reads are enough
+     * to show that the cluster works again.
      */
     @Override
     public void demandLiveness() {

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Remembers the answers of a program, so that the user can go back in time without running it
- * again.
+ * Remembers the answers of a program, so that the user can go back in time without running the
+ * program again.
  *
- * <p>While a node of a new cluster receives the same lines as before, it answers from memory. When
- * a line differs or the memory ends, a real process takes over. If the process of an earlier
- * cluster stopped at exactly this point, it continues. Otherwise a new process receives all earlier
- * lines again.
+ * <p>Going back creates a new cluster, which replays the run. As long as a node receives the same
+ * input lines as before, it gives the remembered answers. When a line differs or no answer is left,
+ * a real process takes over. A process of an earlier cluster is reused if it stopped at exactly
+ * this point. Otherwise a new process receives all earlier lines again.
  */
 final class StepMemory {
     private enum Kind {
@@ -54,8 +54,8 @@ final class StepMemory {
         private final Supplier<StepNode> processes;
 
         /**
-         * Lines and answers of this node. Those from index {@link #at} on are from an earlier
-         * cluster.
+         * Lines and answers of this node. The entries at index {@link #at} and later come from an
+         * earlier cluster.
          */
         private final List<Entry> entries;
 
@@ -105,7 +105,7 @@ final class StepMemory {
             return running;
         }
 
-        @SuppressWarnings("ReferenceEquality") // Equal entries may have different histories.
+        @SuppressWarnings("ReferenceEquality") // Equal entries may follow different input.
         private @Nullable StepNode unpark() {
             synchronized (StepMemory.this) {
                 Parked waiting = parked.get(name);

@@ -2,7 +2,10 @@ package raft.harness.sim.program;
 
 import java.util.List;
 
-/** Runs a node's process in virtual time. After each restart, this is a new process. */
+/**
+ * Runs a node's program in virtual time, step by step. In one step, the program receives one line
+ * and answers it. Each restart of the node creates a new process.
+ */
 interface StepNode {
     /**
      * The answer of a process to one line.
@@ -22,7 +25,10 @@ interface StepNode {
         }
     }
 
-    /** Starts a process and sends it init. The disk is as the previous process left it. */
+    /**
+     * Starts a process and sends it the {@code init} message. The disk is as the previous process
+     * left it.
+     */
     Answer start(String init);
 
     /** Sends a line to the process and waits until it has finished its step. */
@@ -42,7 +48,7 @@ interface StepNode {
     /** Kills the process between two steps. */
     void kill();
 
-    /** Sends SIGTERM. Returns false if the process ignores it. */
+    /** Sends SIGTERM. Returns false if the process does not end in time. */
     boolean terminate();
 
     /** Ends the process. The node cannot be used after that. */

@@ -16,7 +16,10 @@ import java.util.Set;
  * timeouts. They are checked only if a chapter is given.
  */
 final class StepRules {
-    /** Shorter than any election timeout of the course, and longer than its heartbeats. */
+    /**
+     * A follower must not start an election within this time after it heard from its leader. The
+     * course's election timeouts are longer.
+     */
     private static final long LEADER_IS_ALIVE_MILLIS = 100;
 
     /** Time within which a new leader must add an entry of its own term. */
@@ -40,7 +43,7 @@ final class StepRules {
      * The state of a node before a step.
      *
      * @param wakeMillis when the node wanted to be woken
-     * @param writtenCount number of writes that all nodes had answered with success
+     * @param writtenCount number of successful writes that the cluster had answered so far
      */
     record Before(
             String role,
@@ -103,11 +106,12 @@ final class StepRules {
                 rules.broken(
                         "answers (§5.3)",
                         node
-                                + " answered a write before it was committed: clients have "
+                                + " answered a write before it was committed: the cluster has"
+                                + " answered "
                                 + writtenCount
-                                + " answers, but only "
+                                + " writes, but only "
                                 + committed
-                                + " writes are committed");
+                                + " are committed");
             }
         }
     }
@@ -214,7 +218,7 @@ final class StepRules {
                     node
                             + " restarted its timer after "
                             + received.type()
-                            + " of "
+                            + " from "
                             + received.from()
                             + ", but had not heard from a leader or granted a vote");
         }
@@ -255,7 +259,7 @@ final class StepRules {
                     node
                             + " committed up to index "
                             + node.state.commit()
-                            + ", but its leader has confirmed its log only up to index "
+                            + ", but the leader's message covers the log only up to index "
                             + last);
         }
     }
@@ -307,10 +311,10 @@ final class StepRules {
                             + state.term()
                             + " for "
                             + (nowMillis - leadsSinceMillis[node.number])
-                            + " ms, but "
+                            + " ms without adding an entry, so "
                             + waiting
                             + (waiting == 1 ? " entry" : " entries")
-                            + " of earlier terms still wait for an entry of its own term");
+                            + " of earlier terms cannot be committed");
         }
     }
 
@@ -360,8 +364,7 @@ final class StepRules {
 
     /**
      * Checks that, after two seconds without faults, there is a leader and every log reaches the
-     * leader's commit index. A failure here explains more than "the final reads were not all
-     * served".
+     * leader's commit index.
      */
     void settled() {
         if (!isFrom(Chapter.REPLICATION) || !nodes.stream().allMatch(one -> one.state.reports())) {

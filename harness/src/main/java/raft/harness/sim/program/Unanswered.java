@@ -31,7 +31,7 @@ final class Unanswered {
         }
     }
 
-    /** Returns the requests that certainly got an answer like this one. */
+    /** Returns the requests that certainly got an answer with this answer's term and success. */
     List<Request> answered(JsonNode answer) {
         pairs &= answers.size() < requests.size();
         if (!pairs) {

@@ -8,8 +8,9 @@ import raft.harness.faults.ActiveFault;
  *
  * @param afterEvent number of events that had happened before
  * @param timeNanos time on the virtual clock
- * @param byHand true if the user requested this, false if it belongs to the loaded run
- * @param words the shell command that repeats it, or "" for the loaded run and for workloads
+ * @param byHand true if the user requested this, false if it belongs to the original run that
+ *     'load' opened
+ * @param words the shell command that repeats it, or "" for the original run and for workloads
  */
 public record Decision(long afterEvent, long timeNanos, boolean byHand, String words, Act act) {
     public sealed interface Act {

@@ -25,12 +25,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * A user's session in a simulated cluster as data: the options, everything that was requested from
- * the cluster or changed by hand, and the user's position. The same journey always gives the same
- * events.
+ * A saved session with a simulated cluster. It holds the options, each {@link Decision} (a request,
+ * a fault or a change by hand), and the user's position among the events. The same journey always
+ * gives the same events.
  *
  * @param plant the node's planted bug, or null for the correct node
- * @param eventCount the user's position when the journey was saved
+ * @param eventCount the user's position: how many events had happened when the journey was saved
  * @param digest fingerprint of all events up to that position
  */
 public record Journey(
@@ -54,8 +54,8 @@ public record Journey(
      * @param same whether the events up to the saved position were the same as in the original
      *     session
      * @param judgment the verdict on the replay
-     * @param eventCount number of events in the whole replay, which continues for a second after
-     *     the last decision
+     * @param eventCount number of events in the whole replay, which may continue past the saved
+     *     position
      */
     public record Result(
             boolean same, Judgment judgment, long eventCount, long nanos, long digest) {}
@@ -67,8 +67,8 @@ public record Journey(
     }
 
     /**
-     * Replays the journey. The replay continues until a second after the last decision, or until a
-     * rule breaks.
+     * Replays the journey up to the saved position, and at least until a second after the last
+     * decision. A broken rule ends the replay early.
      *
      * @param trace receives each event when it happens
      */
@@ -85,7 +85,7 @@ public record Journey(
                 }
                 trace.accept(moment);
             }
-            // A decision that runs an event early may lead past the saved position.
+            // The loop can overshoot eventCount if a decision runs a pending event early.
             boolean same =
                     reached && travel.eventCount() == eventCount && travel.digest() == digest;
             long until = travel.lastDecisionNanos() + AFTERWARDS_NANOS;

@@ -56,7 +56,9 @@ public final class JourneyFile {
             String digest,
             List<Decision> decisions) {}
 
-    /** Adds a field with the type's name to the JSON of each fault and each act. */
+    /**
+     * Adds a field with the type's name to the JSON of each {@link FaultAction} and {@link Act}.
+     */
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
     private interface Named {}
 
@@ -75,7 +77,10 @@ public final class JourneyFile {
         return builder.build();
     }
 
-    /** Leaves out a value that the record computes from its other fields. */
+    /**
+     * Keeps {@link Invocation#attemptNanos} out of the JSON, because it is computed from other
+     * fields.
+     */
     @SuppressWarnings("UnusedMethod") // Jackson reads its annotation
     private interface WithoutDerived {
         @com.fasterxml.jackson.annotation.JsonIgnore

@@ -20,13 +20,14 @@ import java.util.List;
 /**
  * A whole simulated run, recorded as everything that was requested from its cluster, and when.
  *
- * <p>Workload and fault plan are already resolved to single decisions. Repeating the decisions
- * repeats the run, event by event. Dropping one message does not change the delays of the others.
+ * <p>Each such request, for example a client operation or a fault, is a {@link Decision}. Repeating
+ * the decisions repeats the run, event by event.
  *
- * @param endNanos when the workload and the final reads were finished
+ * @param endNanos when the recording ends: after the workload and the final reads, unless {@code
+ *     endedEarly}
  * @param digest fingerprint of all events up to that time
  * @param eventCount number of events up to that time
- * @param endedEarly whether a rule broke before that time
+ * @param endedEarly whether the run stopped because a rule broke
  */
 public record Recorded(
         SimOptions options,

@@ -112,8 +112,8 @@ public final class Story {
 
     /**
      * Returns earlier events that matter for a broken rule, although they did not cause the last
-     * event. For a wrong vote, they show how both logs ended. For a node that forgot its state,
-     * they show when it had that state, and when it went down.
+     * event. For a wrong vote, they show the last log change of the voter and of the candidate. For
+     * a node that forgot its state, they show when it had that state, and when it went down.
      */
     private List<Line> background(Moment last, Judgment broken) {
         List<Line> lines = new ArrayList<>();
@@ -204,12 +204,16 @@ public final class Story {
                             : node
                                     + " moved to term "
                                     + change.after()
-                                    + (from == null ? "" : ", like " + from);
+                                    + (from == null ? "" : ", which it learned from " + from);
             case "snapshot" -> node + " has a snapshot of all entries up to " + change.after();
             case "last" ->
                     from == null
-                            ? node + " added an entry to its log, now up to " + change.after()
-                            : node + " got entries from " + from + ", now up to " + change.after();
+                            ? node + " added an entry to its log, now up to index " + change.after()
+                            : node
+                                    + " got entries from "
+                                    + from
+                                    + ", now up to index "
+                                    + change.after();
             default -> node + " learned that entries up to " + change.after() + " are committed";
         };
     }
@@ -264,7 +268,8 @@ public final class Story {
                             ? node
                                     + " stopped being the leader"
                                     + (isTimer
-                                            ? ", because it did not reach a majority"
+                                            ? ", because it could not reach a majority or write to"
+                                                    + " its disk"
                                             : from == null
                                                     ? ""
                                                     : ", because of a message from " + from)
@@ -337,7 +342,7 @@ public final class Story {
         for (ActiveFault fault : active.reversed()) {
             FaultEffect effect = new FaultEffect(fault.action().toString());
             if (effect.cuts(from, to)) {
-                return fault.kind() + " dropped its messages";
+                return fault.kind() + " dropped " + from + "'s messages";
             }
             for (String node : List.of(from, to)) {
                 if (!effect.holds(node).isEmpty()) {

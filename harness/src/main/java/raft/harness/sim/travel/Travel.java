@@ -32,19 +32,21 @@ import java.util.function.BooleanSupplier;
 /**
  * A simulated cluster that can also go back in time and be changed by hand.
  *
- * <p>As a {@link Cluster}, it runs forward like any other. To go back to an earlier event, it runs
- * the same options and decisions again up to there. A user can also change what happens to a single
- * pending message, timer or fsync.
+ * <p>As a {@link Cluster}, it runs forward like any other. It records each request from outside as
+ * a {@link Decision}. To go back to an earlier event, it replays the recorded decisions in a second
+ * simulation. A user can also change what happens to a single pending message, timer or fsync.
  *
- * <p>Each {@link Decision} of a loaded run happens after the same event as in the original run.
- * After a user's change, the numbers of the events no longer match, so the remaining decisions
- * happen at their virtual time. The clients then still send the same requests, but skip those that
- * fall due while they wait for an answer. Every difference is a consequence of the change.
+ * <p>A user can load an earlier run. Each decision of that run then happens after the same event as
+ * it originally did. Once the user changes something, the event numbers no longer match, so the
+ * remaining decisions happen at their original virtual time. The clients then still send the same
+ * requests, but skip those that fall due while they wait for an answer. Every difference from the
+ * original run is a consequence of the user's change.
  *
  * <p>A new decision after going back discards the user's later decisions, but not those of the
  * loaded run.
  *
- * <p>Not thread-safe. A second thread only prepares another copy of the world at an earlier event.
+ * <p>Not thread-safe. A background thread prepares the second simulation, but never touches the
+ * current one.
  */
 public final class Travel implements Cluster, Inspection, SelfChecking {
     /** Fields of a node that {@link Story} can explain. */
@@ -60,7 +62,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
                     "members",
                     "state");
 
-    /** Receives everything that happens, even while the past is repeated. */
+    /** Receives everything that happens. After going back, it receives the past again. */
     public interface Listener {
         /** Ignores everything. */
         Listener NONE =
@@ -104,8 +106,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     private ArrayDeque<Decision> future;
 
     /**
-     * A new {@link Waypoint} is this many events behind the current event. It moves up when it has
-     * fallen {@link #WAYPOINT_LAG_MAX_EVENTS} further behind.
+     * A new {@link Waypoint} is this many events behind the current event. The waypoint is moved
+     * forward once it has fallen another {@link #WAYPOINT_LAG_MAX_EVENTS} events behind.
      */
     private static final long WAYPOINT_EVENTS = 4_000;
 
@@ -122,10 +124,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     private @Nullable Waypoint waypoint;
 
-    /**
-     * Everything that the listener received, and between which events. Going back removes the later
-     * items.
-     */
+    /** Everything that the listener received, in order. Going back removes the later items. */
     private final List<Told> told = new ArrayList<>();
 
     /** Something that the listener received, and the number of events before it. */
@@ -146,7 +145,10 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     /** Whether the user made a decision while the loaded run still had decisions left. */
     private boolean diverged;
 
-    /** True during a jump to another event or time. {@link #poll} gets no completions from it. */
+    /**
+     * True during a jump to another event or time. Completions that occur during a jump are not
+     * queued for {@link #poll}.
+     */
     private boolean repeating;
 
     /**
@@ -246,7 +248,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     /**
      * Runs the next event or decision that is due by {@code deadlineNanos}. If there is none, it
-     * moves the clock there and returns false.
+     * advances the clock to the deadline and returns false.
      */
     private boolean advance(long deadlineNanos) {
         if (!world.brokenRules().isEmpty()) {
@@ -477,7 +479,10 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         return Math.min(world.nextNanos(), next == null ? Long.MAX_VALUE : next.timeNanos());
     }
 
-    /** Returns when the last decision happens, by hand or not; 0 if there is none. */
+    /**
+     * Returns the time of the last decision, whether it is the user's or the loaded run's; 0 if
+     * there is none.
+     */
     public long lastDecisionNanos() {
         long end = 0;
         for (Decision decision : decisions()) {
@@ -580,8 +585,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
      * Goes back to the moment after an event, before the decisions that followed it.
      *
      * <p>A simulated world cannot be copied. So a second world replays the run, from the start or
-     * from the waypoint. Its events are already known, so they are not described and the nodes are
-     * not inspected again, which saves most of the work.
+     * from the waypoint. The replay records no {@link Moment}s, because they are already known.
+     * This saves most of the work.
      */
     private void goBack(long number) {
         List<Told> before = told.stream().takeWhile(each -> isBefore(each, number)).toList();
@@ -626,7 +631,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     }
 
     /**
-     * Repeats events and decisions without describing them.
+     * Replays events and decisions up to event {@code number}, without recording them.
      *
      * @param from the last event that has happened in {@code world}, with no decision after it yet;
      *     -1 for the start
@@ -647,8 +652,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     /**
      * Keeps a second copy of the world a few thousand events behind this one, to make the next step
-     * back fast. Another thread brings it there. One copy is enough, because users who go back
-     * usually continue to go back from there.
+     * back fast. Another thread runs the copy up to that point. One copy is enough, because users
+     * who go back usually continue to go back from there.
      */
     private void keepWaypoint() {
         long target = world.eventCount() - WAYPOINT_EVENTS;
@@ -804,8 +809,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     @Override
     public CompletableFuture<List<Transition>> transitions(
             Map<String, Transition> after, long timeoutMillis) {
-        // Callers always receive the changes of all nodes together, so the highest number is
-        // enough.
+        // Callers always receive the transitions of all nodes together, so all nodes can
+        // continue after the highest event number in the map.
         long last = after.values().stream().mapToLong(Transition::number).max().orElse(0);
         List<Transition> found = new ArrayList<>();
         for (Moment moment :
@@ -846,7 +851,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
                 words);
     }
 
-    /** Returns the term of a node after an event; 0 if it had not changed since the start. */
+    /** Returns the term of a node after an event; 0 if the term had never changed by then. */
     long termAt(String node, Moment moment) {
         for (int i = (int) moment.number() - 1; i >= 0; i--) {
             for (Change change : moments.get(i).changes()) {

@@ -21,8 +21,8 @@ import java.util.TreeMap;
  * thesis §4.2.3 and §9.6). The rules take logs, votes and members from the node's {@link Shadow}.
  * Only its current role, term and leader come from the node itself.
  *
- * <p>A step can process several events, and the log or the leader may change between two of them.
- * If such a change could justify what the node did, the check reports nothing.
+ * <p>A node processes events in batches, called steps, and the log or the leader may change in the
+ * middle of a step. If such a change could justify what the node did, the check reports nothing.
  */
 final class Ballots {
     private static final int MUST_REFUSE = 1;
@@ -135,11 +135,11 @@ final class Ballots {
             watch.broken(
                     "votes beside a leader (thesis §4.2.3)",
                     node.id
-                            + " went from term "
+                            + " voted or changed its term (term "
                             + termBefore
-                            + " to "
+                            + " before, "
                             + memory.term
-                            + " because of a vote request, although it heard from a leader");
+                            + " after) because of a vote request, although it heard from a leader");
         }
         for (Event event : events) {
             if (!(event instanceof Event.Receive(NodeId from, Message message))) {
@@ -175,8 +175,8 @@ final class Ballots {
     }
 
     /**
-     * Returns whether a node may ignore a message of a higher term. It may ignore vote requests
-     * while a leader is alive, or if it is not a voter.
+     * Returns whether a node may ignore a message of a higher term. Only requests for votes and
+     * pre-votes may be ignored, for example while a leader is alive.
      */
     private static boolean mayBeRefused(Message message) {
         return message instanceof Message.VoteRequest || message instanceof Message.PreVoteRequest;
@@ -191,8 +191,8 @@ final class Ballots {
         Shadow.Copy memory = candidate.shadow.memory;
         SimNode.Life life = candidate.life;
         // A snapshot may have replaced the log while the request waited for the disk. The request
-        // then names the log with which the node became a candidate, and that is safe: a log that
-        // lacks what the snapshot holds is too old to win.
+        // then describes the old log. That is safe: the old log lacks committed entries, so the
+        // request cannot win the election.
         boolean replaced = memory.base > 0 && memory.lastIndex() == memory.base;
         // A node that is not a candidate any more may have received entries since its request.
         if (life != null
@@ -202,9 +202,9 @@ final class Ballots {
             watch.broken(
                     "up-to-date (§5.4.1)",
                     candidate.id
-                            + " asks for votes with a log up to "
+                            + " claims in a vote request that its log ends at index "
                             + LogEnd.of(request)
-                            + ", but it ends at "
+                            + ", but the log ends at index "
                             + LogEnd.of(memory));
         }
     }
@@ -244,9 +244,9 @@ final class Ballots {
     }
 
     /**
-     * Checks that a voter keeps its promise to a leader's lease (thesis §6.4.1). Within an election
-     * timeout after it heard from a leader, a node must not vote, even if it has seen a higher term
-     * since. The exception is an election during a leadership transfer.
+     * Checks that a voter does not vote while a leader's lease may be valid (thesis §6.4.1). Within
+     * an election timeout after it heard from a leader, a node must not vote, even if it has seen a
+     * higher term since. The exception is an election during a leadership transfer.
      */
     private void keepsPromise(
             SimNode voter, LogWrite.HardState state, Message.@Nullable VoteRequest request) {
@@ -330,8 +330,8 @@ final class Ballots {
     }
 
     /**
-     * Checks again whether the node may start an election, between the step's writes and after the
-     * last one.
+     * Checks again whether the node may start an election. Called before each write to the log and
+     * at the end of the step.
      *
      * <p>The entry that makes a node a voter can arrive in the same step as the leader's request to
      * take over. The node reports the start of its election before the step's writes, so the first
@@ -350,7 +350,7 @@ final class Ballots {
         return members.isVoter(node.id) || leaving;
     }
 
-    /** Checks that a majority granted its pre-vote to a node that begins a term (thesis §9.6). */
+    /** Checks that a new candidate has received pre-votes from a majority (thesis §9.6). */
     private void won(SimNode node, long term, List<NodeId> voters) {
         byte[] ofTerm = preVotes(term);
         int count = 0;
@@ -363,13 +363,12 @@ final class Ballots {
             watch.broken(
                     "pre-vote (thesis §9.6)",
                     node.id
-                            + " begins term "
+                            + " becomes a candidate in term "
                             + term
-                            + ", in which "
+                            + " with pre-votes from only "
                             + count
                             + " of "
-                            + voters
-                            + " said that they would vote for it");
+                            + voters);
         }
     }
 }

@@ -14,8 +14,8 @@ import raft.harness.cluster.Transition;
 import java.util.List;
 
 /**
- * Reports the changes of one node to the run's record: those that a real node's {@code /trace}
- * shows, plus each log entry. Does nothing if the run is not recorded.
+ * Records how one simulated node changes: its role, term, vote, log, commit index, configuration
+ * and snapshots. Does nothing if the run is not recorded.
  */
 final class Changes {
     private final SimCluster world;

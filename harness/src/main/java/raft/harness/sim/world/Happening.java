@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sequence unique number in the order of planning
  * @param node the node where it happens; null if it concerns no single node
- * @param life the process that the event belongs to; null if the event survives a restart
+ * @param life the node's process that the event belongs to; null if the event survives a restart
  * @param payload data that depends on the kind
  * @param from number of the sending node, or -1
- * @param cause position in the run (not the sequence) of the event that planned this one; 0 if it
- *     came from outside the simulation
+ * @param cause the event that planned this one, as n for the n-th event that happened; 0 if this
+ *     event came from outside the simulation
  */
 record Happening(
         long timeNanos,

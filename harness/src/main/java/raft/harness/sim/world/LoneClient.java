@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 /**
  * A client whose keys no other client uses, so it knows the right answer to each of its requests.
  *
- * <p>It sends what no workload sends: it reads a listing page by page, acquires a lock that it
- * already holds, writes to keys of another type, and uses a session that it has closed. All its
+ * <p>It sends what no workload sends: it lists keys page by page, acquires a lock that it already
+ * holds, writes to keys that hold the wrong type, and uses a session that it has closed. All its
  * writes are in a session, so it can repeat a request until it gets an answer.
  */
 final class LoneClient {
@@ -45,7 +45,8 @@ final class LoneClient {
 
     /**
      * @param request creates the request, which may depend on earlier answers
-     * @param right whether a {@link Result} or {@link Refusal} is the right answer
+     * @param right tests whether the answer is right; an answer is a {@link Result} or a {@link
+     *     Refusal}
      */
     private record Step(Supplier<Request> request, Predicate<Object> right) {}
 
@@ -178,7 +179,8 @@ final class LoneClient {
 
     /**
      * Returns whether the store may have evicted this session because enough other sessions were
-     * used after it. To allow inexact eviction, half of the store's session limit counts as enough.
+     * used after it. Half of the store's session limit is enough here, so the store is free to
+     * evict a session somewhat early.
      */
     private boolean mayBeEvicted() {
         List<Entry> log = world.watch.committed();

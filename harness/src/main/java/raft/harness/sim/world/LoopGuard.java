@@ -4,9 +4,9 @@ package raft.harness.sim.world;
  * Ends infinite loops in nodes with a planted bug.
  *
  * <p>{@link raft.harness.sim.NodeCode} inserts a call of {@link #tick} at every backward jump in
- * the code of such a node. Each variant of the code loads its own copy of this class and runs in
- * one thread, so the counter needs no synchronization. During time travel, a second thread may
- * repeat earlier steps. Then the counter may be reset too often, which does no harm.
+ * the code of such a node. The counter is not synchronized: each loaded copy of the node's code has
+ * its own copy of this class, and normally only one thread runs that code. During time travel, a
+ * second thread may run it too. Then the counter may be reset too often, which does no harm.
  */
 public final class LoopGuard {
     /** Maximum number of jumps in one step. A correct node needs a few thousand. */

@@ -45,8 +45,8 @@ final class Meddling {
     }
 
     /**
-     * Returns whether an event will still have an effect: its process still runs, and its timer was
-     * not reset.
+     * Returns whether an event will still have an effect. Events of a process that has ended have
+     * none, and neither do timers that were reset.
      */
     private static boolean isLive(Happening happening) {
         SimNode.Life life = happening.life();

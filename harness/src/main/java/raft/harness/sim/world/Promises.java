@@ -5,8 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The votes and acknowledgements that nodes sent, and the heartbeat rounds that they received. Each
- * counts only in its own term (Figure 2).
+ * The votes and acknowledgements that nodes sent, and the numbers of the heartbeats (rounds) that
+ * they received. All of these are stored per term, because they are valid only in that term (Figure
+ * 2).
  */
 final class Promises {
     private final int nodeCount;

@@ -27,8 +27,8 @@ final class Shadow {
         final ArrayList<Entry> log = new ArrayList<>();
 
         /**
-         * Last index that the node has compacted. {@link #log} is complete anyway: up to this
-         * index, it has the cluster's committed entries.
+         * Last index that the node has compacted. {@link #log} still starts at index 1: up to the
+         * compacted index, it holds the cluster's committed entries.
          */
         long base;
 
@@ -100,7 +100,7 @@ final class Shadow {
                     .anyMatch(entry -> entry.kind() == Entry.Kind.CONFIGURATION);
         }
 
-        /** Returns the newest configuration in the log. It is the same object until it changes. */
+        /** Returns the newest configuration in the log. The result is cached. */
         @SuppressWarnings("ReferenceEquality") // Comparing references is cheap, and enough here.
         Configuration members(Configuration initial) {
             if (lookedAtCount == 0 && members != initial) {
@@ -248,8 +248,9 @@ final class Shadow {
     @Nullable LogEnd lostUpTo;
 
     /**
-     * Returns whether this node helps to keep an entry committed. That is the case if the entry is
-     * on its disk, or if the node lost it and does not vote until it has the entry again.
+     * Returns whether this node counts towards the majority that a committed entry needs. It counts
+     * if the entry is on its disk. It also counts if it lost the entry, because then it cannot help
+     * to elect a leader that lacks the entry.
      */
     boolean vouchesFor(Entry entry) {
         return durable.termAt(entry.index()) == entry.term()
@@ -273,7 +274,10 @@ final class Shadow {
     /** When this node last heard from each node, indexed by node number. */
     long[] heardNanos = new long[0];
 
-    /** Number of terms that this node started since it last heard from a majority. */
+    /**
+     * Number of elections in a row that this node started without having heard from a majority
+     * recently.
+     */
     int lonelyElectionCount;
 
     /** When the node's current leadership began; -1 if it is not the leader. */
@@ -341,7 +345,7 @@ final class Shadow {
         return term == acknowledgedTerm ? acknowledgedIndex : 0;
     }
 
-    /** Forgets everything, because the node got an empty disk. */
+    /** Forgets term, vote, log and snapshots, because the node got an empty disk. */
     void wiped() {
         memory.restart(0);
         memory.term = 0;
@@ -427,8 +431,9 @@ final class Shadow {
         if (base == copy.base) {
             return copy.log.subList(base, copy.log.size()).equals(recovered.entries());
         }
-        // The process ended after it saved a snapshot, but before it recorded that the log begins
-        // after that snapshot. The old log does not match the snapshot, so it is dropped.
+        // The base indexes may differ in only one case: the process saved a snapshot, but ended
+        // before it recorded that the log begins after that snapshot. If the old log does not match
+        // the snapshot, recovery drops that log.
         return snapshot != null
                 && base == snapshot.index()
                 && recovered.entries().isEmpty()

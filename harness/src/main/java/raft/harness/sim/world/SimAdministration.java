@@ -210,7 +210,7 @@ final class SimAdministration {
 
     /**
      * Removes a voter and empties its disk. Healing adds it as a new member. In half of the cases,
-     * the disk is lost first, and the operators remove the node because of that.
+     * the node loses its disk before it is removed.
      */
     private @Nullable FaultOutcome replace(SimFaults.Change change, String name, Begun start) {
         FaultOutcome gone = shrink(change, name, start);
@@ -235,7 +235,7 @@ final class SimAdministration {
 
     private @Nullable FaultOutcome wantVoter(SimFaults.Change change, SimNode node) {
         if (node.hasLostDisk()) {
-            return late(change, node.id + " was not removed, and has lost its disk");
+            return late(change, node.id + " lost its disk but was not removed");
         }
         Configuration committed = committed();
         if (committed != null && committed.isVoter(node.id)) {
@@ -352,7 +352,11 @@ final class SimAdministration {
         if (leader == target && leader.life != null && leader.life.raft.term() > start.term) {
             return outcome(
                     Status.INSTALLED,
-                    to + " leads term " + leader.life.raft.term() + ", previously " + start.term);
+                    to
+                            + " leads term "
+                            + leader.life.raft.term()
+                            + "; the previous term was "
+                            + start.term);
         }
         if (leader != null && leader != target && isTimeToAsk(change)) {
             leader.operate(new Request.Admin.TransferLeadership(to));
@@ -378,7 +382,9 @@ final class SimAdministration {
             }
         }
         return missing.isEmpty() && change.step() > 0
-                ? outcome(Status.INSTALLED, "snapshots of at least " + start.appliedIndexes)
+                ? outcome(
+                        Status.INSTALLED,
+                        "the snapshots reach at least these indexes: " + start.appliedIndexes)
                 : late(change, missing + " took no snapshot");
     }
 
@@ -386,8 +392,8 @@ final class SimAdministration {
         if (world.leasesAreOn()) {
             return outcome(
                     Status.SKIPPED,
-                    "leases are on, so a node that may have granted a lease ignores a request to"
-                            + " start an election; transfer leadership instead");
+                    "leases are on, and a node refuses to start an election while the leader's"
+                            + " lease may hold; transfer leadership instead");
         }
         if (newestTerm() > start.term) {
             return outcome(
@@ -402,7 +408,7 @@ final class SimAdministration {
 
     // ---- State of the cluster ----
 
-    /** Returns the leader with the highest term that is not paused, or null. */
+    /** Returns the leader with the highest term, or null. Ignores paused nodes. */
     private @Nullable SimNode leader() {
         SimNode newest = null;
         long term = -1;

@@ -35,7 +35,10 @@ final class SimClients {
     private static final long DELAY_MIN_NANOS = 50_000;
     private static final long DELAY_MAX_NANOS = 300_000;
 
-    /** Share of the requests in a session that become delayed duplicates, in permille. */
+    /**
+     * Share of the requests in a session that arrive after their client gave up on them, in
+     * permille.
+     */
     private static final int LATE_PERMILLE = 20;
 
     private static final long LATE_MAX_NANOS = 3_000_000_000L;
@@ -82,7 +85,10 @@ final class SimClients {
             this.late = true;
         }
 
-        /** Sets the next request: the same one again, or the write after its session was opened. */
+        /**
+         * Sets the next request. It is the same request again, unless the last one opened a
+         * session: then it is the write itself.
+         */
         void next() {
             Request next = conversation.request();
             if (!next.equals(request)) {
@@ -113,7 +119,7 @@ final class SimClients {
     /**
      * An event for a client: a reply, an error, or the end of a pause.
      *
-     * @param ending the error; null if there is a reply
+     * @param ending the error, or null if this event is not an error
      * @param pauseOver whether the pause before the next attempt has ended
      */
     private record Back(
@@ -157,7 +163,10 @@ final class SimClients {
         ask(op, world.memberFor(invocation.node()));
     }
 
-    /** Returns the session of the client process. It is opened only if it is needed. */
+    /**
+     * Returns the session of the client process if the operation retries in a session. Other
+     * operations get a placeholder.
+     */
     private ClientSession session(Invocation invocation) {
         return invocation.retry() == Retry.IN_SESSION
                 ? sessions.computeIfAbsent(invocation.process(), _ -> new ClientSession())

@@ -44,13 +44,16 @@ import java.util.stream.IntStream;
  * algorithm, log and state machine. Network, disks, processes and clients are simulated.
  *
  * <p>The same options and calls give the same events in the same order, on any JVM. Every event
- * passes {@link #happen}, which adds it to the digest.
+ * goes through {@link #happen}, which adds it to the digest, a hash of all events so far.
  */
 public final class SimCluster implements Steppable {
     private static final long OBSERVE_NANOS = 1_000_000;
     private static final long FAULT_NANOS = 5_000_000;
 
-    /** Maximum number of election timeouts until a healthy cluster works again. */
+    /**
+     * Number of election timeouts within which the cluster must recover after all faults are
+     * healed.
+     */
     private static final int RECOVERY_TIMEOUTS = 20;
 
     /** Number of election timeouts for which the term of a healthy cluster must not change. */
@@ -60,8 +63,8 @@ public final class SimCluster implements Steppable {
     private static final int ENCODED_SHARE = 8;
 
     /**
-     * Share of the TimeoutNow messages that are slow in runs with operators. These messages are
-     * rare, and dangerous only if they arrive late.
+     * Share of the TimeoutNow messages that are slow in runs with simulated operators ({@link
+     * SimUpkeep}). These messages are rare, and dangerous only if they arrive late.
      */
     private static final int SLOW_HANDOVER_PERMILLE = 400;
 
@@ -366,7 +369,7 @@ public final class SimCluster implements Steppable {
         return options.upkeep().leaseDriftPercent() >= 0;
     }
 
-    /** Returns the number of the initial member that gets the slowest clock in runs with leases. */
+    /** Returns the index of the node that gets the slowest clock in runs with leases. */
     int slowestNumber() {
         return Keyed.below(Keyed.key(options.seed(), Purpose.DRIFT, -1, 0, 0), options.nodeCount());
     }
@@ -584,8 +587,8 @@ public final class SimCluster implements Steppable {
     }
 
     /**
-     * Hashes a message by its numbers. {@code hashCode} would not do, because hash codes of enums
-     * differ between JVMs.
+     * Hashes a message by its numeric fields. {@code hashCode} would not do, because hash codes of
+     * enums differ between JVMs.
      */
     private static long fingerprint(Message message) {
         return switch (message) {
@@ -631,7 +634,7 @@ public final class SimCluster implements Steppable {
         return nowNanos / 1_000_000;
     }
 
-    /** Returns whether the nodes' log lines are recorded. */
+    /** Returns whether the nodes' log output is recorded. */
     boolean isLogged() {
         return nodeLog != null;
     }
@@ -642,7 +645,7 @@ public final class SimCluster implements Steppable {
         }
     }
 
-    /** Adds a line to a node's log. */
+    /** Adds a line to a node's log output. */
     void log(SimNode node, NodeLog.Level level, String text) {
         if (nodeLog != null) {
             nodeLog.line(node.id.name(), nowNanos, level, text);
@@ -672,7 +675,7 @@ public final class SimCluster implements Steppable {
     // ---- Faults ----
 
     /**
-     * Asks the leader for a membership change, unless too many of the new voters lost their log.
+     * Asks the leader for a membership change, unless too few voters would then have an intact log.
      */
     void changeMembers(SimNode leader, Configuration now, Request.Admin change) {
         List<NodeId> voters = new ArrayList<>(now.voters());
@@ -726,7 +729,7 @@ public final class SimCluster implements Steppable {
         return SimulatedFaults.impossible();
     }
 
-    /** Kills a node, perhaps with a power loss. Returns the evidence. */
+    /** Kills a node, perhaps with a power loss. Returns a text that says what happened. */
     String kill(SimNode node) {
         long draw = Keyed.key(options.seed(), Purpose.CRASH, node.number, 0, ++crashCount);
         boolean losesPower = Keyed.below(draw, 100) < options.disk().powerLossPercent();
@@ -749,8 +752,8 @@ public final class SimCluster implements Steppable {
     }
 
     /**
-     * Starts a node unless another fault keeps it down. Sometimes it first flips a bit in old data
-     * on the node's disk. Returns the evidence.
+     * Starts a node unless another fault keeps it down. May first flip a bit in old data on the
+     * node's disk. Returns a text that says what happened.
      */
     String start(SimNode node) {
         if (node.isUp() || node.killCount > 0) {
@@ -866,7 +869,7 @@ public final class SimCluster implements Steppable {
         // An operator's request may still arrive and move the leadership.
         settling += options.network().slowMaxNanos() + 4 * timeout;
         waitFor(settling, () -> false);
-        // A leader keeps handing over its leadership until it notices that its disk has space.
+        // A leader that still thinks its disk is full may hand over its leadership.
         if (!waitFor(
                 RECOVERY_TIMEOUTS * timeout, () -> nodes.stream().noneMatch(SimNode::isFull))) {
             liveness("a node still says that its disk is full", RECOVERY_TIMEOUTS);
@@ -935,7 +938,7 @@ public final class SimCluster implements Steppable {
                         case "cas" -> Value.of(Value.NIL, Value.of(number));
                         default -> Value.NIL;
                     };
-            // Use a new key each time, so that a cas can expect that it has no value.
+            // Use a new key each time, so that a cas can expect the key to be absent.
             Invocation invocation =
                     new Invocation(
                             number,

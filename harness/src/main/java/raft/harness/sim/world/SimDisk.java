@@ -24,9 +24,9 @@ import java.util.TreeSet;
  * A node's simulated disk. It holds the data that a running process reads (the page cache), and
  * knows which part of it would survive a power loss.
  *
- * <p>An fsync without metadata takes virtual time. The caller gets a {@link #syncMark} at its
- * beginning and calls {@link #completeSync} at its end. If the power is lost between the two, any
- * sectors written since the last completed fsync may survive.
+ * <p>An fsync without metadata takes virtual time. The caller gets a {@link #syncMark} when the
+ * fsync begins, and calls {@link #completeSync} when it ends. If the power is lost in between, only
+ * a part of the unsynced data may survive.
  *
  * <p>An fsync with metadata or of the directory is complete at once. A power loss may undo the
  * creation, renaming or deletion of any file since the last fsync of the directory.
@@ -34,13 +34,16 @@ import java.util.TreeSet;
 final class SimDisk implements Disk {
     static final int SECTOR_BYTES = 512;
 
-    /** Result of the methods that damage files if there is too little data yet. */
+    /** A method that damages files returns this text if it finds too little data. */
     static final String NO_DAMAGE = "has nothing to damage yet";
 
     /** Identifies the disk. A real node picks this number at random when its disk is empty. */
     int number = 1;
 
-    /** The node's small file about the other nodes. It is written at once and never lost. */
+    /**
+     * The file in which the node remembers the other nodes' data directories. It is written at once
+     * and never lost.
+     */
     @Nullable String peersFile;
 
     private final TreeMap<String, Content> files = new TreeMap<>();
@@ -78,7 +81,10 @@ final class SimDisk implements Disk {
 
         int usedBytes;
 
-        /** Start positions of the writes whose data is still in the file, without position 0. */
+        /**
+         * Start positions of the writes whose data is still in the file. A write at position 0 is
+         * not listed.
+         */
         final ArrayList<Integer> starts = new ArrayList<>();
 
         byte[] writable() {
@@ -97,7 +103,10 @@ final class SimDisk implements Disk {
             }
         }
 
-        /** Whether an fsync of this file has begun. {@link #completeSync} ends it. */
+        /**
+         * Whether an fsync without metadata was requested for this file. Only then does {@link
+         * #completeSync} make the file's writes durable.
+         */
         boolean syncAsked;
     }
 
@@ -358,7 +367,7 @@ final class SimDisk implements Disk {
         if (name.isEmpty()) {
             return NO_DAMAGE;
         }
-        // A record has a header of 40 bytes, so the last 24 bytes belong to the last record.
+        // Every record is at least 40 bytes long, so the last 24 bytes belong to the last record.
         int offset = dataEnd(existing(name)) - 1 - Keyed.below(key, 24);
         return flip(name, offset, Keyed.part(key, 1)) + ", in the last record";
     }

@@ -31,12 +31,12 @@ final class SimFaults {
     /** Time between two steps of a rolling restart. */
     private static final long ROLLING_STEP_NANOS = 300_000_000;
 
-    /** How long a fault waits for the node's next write or sync, in order to interrupt it. */
+    /** How long a fault that interrupts a write or sync waits for the node to start one. */
     private static final long WRITE_TIMEOUT_NANOS = 200_000_000;
 
     /**
-     * A power loss waits for a new segment only if segments are at most this large. Larger ones
-     * rarely fill up within the timeout.
+     * Some power losses wait until the node starts a new segment of its log, but only if segments
+     * are at most this large. Larger ones rarely fill up within {@link #SEGMENT_TIMEOUT_NANOS}.
      */
     private static final int SMALL_SEGMENT_BYTES = 16 << 10;
 
@@ -166,7 +166,9 @@ final class SimFaults {
     private String impossible(FaultAction action) {
         int bound = world.options.upkeep().leaseDriftPercent();
         return action instanceof FaultAction.ClockDrift && bound >= 0
-                ? "leases are on, and they tolerate clocks that differ by at most " + bound + " %"
+                ? "leases are on, and they are safe only if clock rates differ by at most "
+                        + bound
+                        + " %"
                 : SimulatedFaults.reason(action);
     }
 
@@ -258,7 +260,7 @@ final class SimFaults {
             case FaultAction.FullDisk(List<String> names) -> {
                 for (SimNode node : named(names)) {
                     node.disk.fullCount++;
-                    evidence.add(node.id + "'s disk takes no new file and lets none grow");
+                    evidence.add(node.id + "'s disk is full: files cannot be created or grow");
                 }
             }
             case FaultAction.SlowDisk(List<String> names, int syncMillis) -> {
@@ -472,7 +474,7 @@ final class SimFaults {
 
     // ---- Nodes ----
 
-    /** Stops a node with SIGTERM. A leader hands over first, and all writes reach the disk. */
+    /** Stops a node with SIGTERM. A leader first hands over its leadership. */
     private static String stop(SimNode node) {
         node.killCount++;
         node.terminate();
@@ -534,7 +536,10 @@ final class SimFaults {
                 continue;
             }
             String seen = damageLog(node, () -> damaged(node, damage));
-            evidence.add(seen == null ? node.id + " keeps its log: " + DamagedLogs.TOO_MANY : seen);
+            evidence.add(
+                    seen == null
+                            ? node.id + "'s log is not damaged: " + DamagedLogs.TOO_MANY
+                            : seen);
             status = seen == null ? status : Status.INSTALLED;
         }
         return status;
@@ -608,7 +613,7 @@ final class SimFaults {
                     loss == null
                             ? node.id + " is down already"
                             : node.id
-                                    + " lost its power and "
+                                    + " lost power, which destroyed "
                                     + loss.writeCount()
                                     + " unsynced writes"
                                     + (loss.torn() ? ", one of them only in part" : ""));

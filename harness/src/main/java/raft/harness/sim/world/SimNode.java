@@ -77,10 +77,10 @@ final class SimNode {
 
     private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000;
 
-    /** Number of syncs that {@link Survival} checks after a crash damaged the end of the log. */
+    /** If recovery may have repaired the log, {@link Survival} checks each of this many syncs. */
     private static final int DOUBTFUL_SYNCS = 6;
 
-    /** Number of segment deletions that {@link Survival} checks after a segment was replaced. */
+    /** After a segment is replaced, {@link Survival} checks each of this many segment deletions. */
     private static final int DOUBTFUL_DROPS = 4;
 
     final int number;
@@ -112,8 +112,8 @@ final class SimNode {
     long extraSyncNanos;
 
     /**
-     * Percentage of the unsynced bytes that survive the power loss planned for the next write; -1
-     * if none is planned.
+     * If the power is to fail at the next write, the percentage of the unsynced bytes that survive.
+     * Otherwise -1.
      */
     int powerLostKeepingPercent = -1;
 
@@ -164,7 +164,8 @@ final class SimNode {
     private long wipedSequence;
 
     /**
-     * Whether a planned fault is changing this node's membership. Operators then leave it alone.
+     * Whether a planned fault is changing this node's membership. The simulated operators ({@link
+     * SimUpkeep}) then leave the node alone.
      */
     boolean claimed;
 
@@ -189,7 +190,7 @@ final class SimNode {
 
         final LogWriter writer;
 
-        /** Whether a chunk of a received snapshot did not fit on the disk. */
+        /** Whether a full disk may have made a received snapshot incomplete. */
         boolean lacksPieces;
 
         /** Whether Raft was told that the disk is full. */
@@ -366,7 +367,7 @@ final class SimNode {
         shadow.diskLostAt = shadow.diskLostAt == null ? end : shadow.diskLostAt.max(end);
     }
 
-    /** Returns whether the node runs and has applied the configuration of this index. */
+    /** Returns whether the node runs and knows a committed configuration of at least this index. */
     boolean knowsMembers(long index) {
         return life != null && life.raft.committedConfigurationIndex() >= index;
     }
@@ -591,7 +592,7 @@ final class SimNode {
         return torn || (recovered.snapshot() != null && recovered.entries().isEmpty());
     }
 
-    /** Writes the first line of the process's log. */
+    /** Writes the process's start message to {@code node.log}. */
     void sayStarted() {
         Life started = life;
         if (started != null && world.isLogged()) {
@@ -601,9 +602,9 @@ final class SimNode {
                     NodeLog.Level.INFO,
                     "starting with "
                             + (raft.lastIndex() - raft.firstIndex() + 1)
-                            + " entries from index "
+                            + " entries (first index "
                             + raft.firstIndex()
-                            + " on and term "
+                            + ") in term "
                             + raft.term());
             changes.started(raft);
         }
@@ -628,7 +629,8 @@ final class SimNode {
      * Cuts the machine's power.
      *
      * @param keptPercent share of the unsynced bytes that reached the disk
-     * @return what was lost, or null if the process was already down for another reason
+     * @return what was lost, or null if the process was already down and the planned power loss had
+     *     not happened
      */
     SimDisk.@Nullable Loss lostPower(int keptPercent) {
         SimDisk.Loss before = loss;
@@ -643,8 +645,8 @@ final class SimNode {
     }
 
     /**
-     * Sends SIGTERM. A leader hands over first, so the process may continue for a while. A process
-     * that is paused is killed.
+     * Sends SIGTERM. A leader first hands over its leadership, so the process may continue for a
+     * while. A process that is paused is killed.
      */
     void terminate() {
         Life ending = life;
@@ -655,7 +657,7 @@ final class SimNode {
         }
     }
 
-    /** Ends a process whose core has stopped. All pending writes still reach the disk. */
+    /** Ends a process whose core has stopped. It first tries to finish its pending writes. */
     private void stopped(Life ending) {
         if (!ending.core.waiting().isEmpty()) {
             world.watch.broken("answers", id + " stops and leaves clients without an answer");
@@ -733,7 +735,7 @@ final class SimNode {
         return world.nowNanos() - oldest.receivedNanos() > nanos ? oldest.request() : null;
     }
 
-    /** Returns since when the process has run without a pause. */
+    /** Returns the time at which the process last started or resumed. */
     long awakeSinceNanos() {
         return awakeSinceNanos;
     }
@@ -845,7 +847,9 @@ final class SimNode {
         arrived(current, new Call(current, request, command, asked));
     }
 
-    /** Returns whether the next read may be served by a lease. This is true for half of them. */
+    /**
+     * Returns whether the next read may be served by a lease. This is true for half of the reads.
+     */
     private boolean wantsLease() {
         long seed = world.options.seed();
         return Keyed.below(Keyed.key(seed, Purpose.LEASE, number, bootCount, ++readCount), 2) == 0;
@@ -1125,7 +1129,7 @@ final class SimNode {
             current.peers.send(to, message);
         }
 
-        /** All nodes here run the same code, so a broken rule is a bug and not an attack. */
+        /** All nodes here run our code, so a peer that violates the protocol reveals a bug. */
         @Override
         public void disconnect(NodeId peer, String brokenRule) {
             throw new IllegalStateException(brokenRule);
@@ -1225,7 +1229,7 @@ final class SimNode {
                     world.watch.deletes(this, current.raft, index);
                     current.snapshotWork.delete(index);
                 }
-                default -> throw new IllegalStateException("no work on snapshots: " + job);
+                default -> throw new IllegalStateException("unknown snapshot job: " + job);
             }
         } catch (DiskFailedException e) {
             halt(current, e);
@@ -1234,7 +1238,7 @@ final class SimNode {
         }
     }
 
-    /** Returns whether this node has taken, or is taking, a snapshot of this index itself. */
+    /** Returns whether this node already has, or is taking, a snapshot of this index. */
     private static boolean isTaken(Life current, long index) {
         Snapshot newest = current.raft.snapshot();
         return current.capturedIndex == index || (newest != null && newest.index() == index);

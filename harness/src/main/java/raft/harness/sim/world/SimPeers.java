@@ -87,7 +87,7 @@ final class SimPeers {
         membersChanged();
     }
 
-    /** Checks the disks of all members again, as the next pings of a real node would. */
+    /** Decides again whose promises count, because a membership change can alter that. */
     private void membersChanged() {
         peers.values().forEach(Link::connect);
         for (int number = 0; number < greetings.length; number++) {
@@ -150,7 +150,7 @@ final class SimPeers {
         private final @Nullable SimNode listener;
         private final Supplier<Hello> hello;
 
-        /** The disk that the peer had at the last handshake, and whether its promises count. */
+        /** The disk that the peer had at the last handshake. */
         private int diskNumber;
 
         private boolean trusted;

@@ -94,7 +94,7 @@ final class SimUpkeep {
         return Keyed.key(world.options.seed(), Purpose.UPKEEP, 0, 0, actCount);
     }
 
-    /** Sends one request and plans the next one of the same kind. */
+    /** Performs a planned act. If the act recurs, also plans the next one. */
     void act(Act act) {
         if (act == Act.REMOVE_LOST) {
             if (world.removesLost()) {
@@ -138,8 +138,8 @@ final class SimUpkeep {
             case 1 -> anyone.operate(new Request.Admin.StartElection());
             case 2 -> leader.operate(new Request.Admin.TransferLeadership(null));
             case 3 -> {
-                // The node with the slowest clock endangers leases, but rarely starts an election
-                // on its own.
+                // With leases, pick the node with the slowest clock. It is the most likely to trust
+                // a lease for too long, but it rarely starts an election on its own.
                 SimNode to =
                         world.leasesAreOn() ? world.nodeList().get(world.slowestNumber()) : anyone;
                 transfer(leader, to);
@@ -186,7 +186,7 @@ final class SimUpkeep {
     }
 
     /**
-     * Writes an entry that may be larger than a segment of the log or a message. It is a cas that
+     * Writes an entry that may be too large for one message or one log segment. It is a cas that
      * expects a large value and always fails, so it does not change the state.
      */
     private void writeBulk(SimNode leader, long draw) {

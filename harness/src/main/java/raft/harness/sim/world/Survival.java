@@ -14,11 +14,14 @@ import java.io.IOException;
  * Checks whether a node would recover its durable term, vote and entries if it crashed at this
  * moment. The check opens a copy of the node's disk, so the node itself continues.
  *
- * <p>Random crashes are not enough: a file that is deleted too early is needed only for a moment,
- * and they would hardly ever hit that moment.
+ * <p>Random crashes are not enough. If a node deletes a file too early, its data is at risk only
+ * for a moment. A random crash would hardly ever hit that moment.
  */
 final class Survival {
-    /** The n-th call of {@link #perhapsLook} checks with a probability of about this number / n. */
+    /**
+     * The n-th call of {@link #perhapsLook} runs the check with a probability of about {@code
+     * CHECKED_OFTEN / n}.
+     */
     private static final int CHECKED_OFTEN = 12;
 
     private final SimCluster world;
@@ -72,11 +75,11 @@ final class Survival {
                     ? null
                     : "would restart with term "
                             + recovered.hardState().term()
-                            + ", a log from "
+                            + " and a log that starts at index "
                             + (recovered.baseIndex() + 1)
-                            + " on and "
+                            + " and has "
                             + recovered.entries().size()
-                            + " entries, which is not what it promised";
+                            + " entries; that is not the state that it had made durable";
         } catch (CorruptLogException e) {
             return "would refuse to start: " + e.getMessage();
         } catch (IOException | RuntimeException e) {

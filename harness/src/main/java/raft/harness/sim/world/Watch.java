@@ -40,7 +40,7 @@ final class Watch {
 
     /**
      * Checking a leader's view of its followers is slow, so it is done only at commits and at every
-     * n-th event. A mistake stays visible for many steps.
+     * n-th event. That is enough, because a mistake stays visible for many steps.
      */
     private static final int LEADER_CHECKED_EVERY = 4;
 
@@ -163,7 +163,7 @@ final class Watch {
             broken(
                     "durability",
                     node.id
-                            + " came up with term "
+                            + " started with term "
                             + recovered.hardState().term()
                             + ", vote "
                             + recovered.hardState().votedFor()
@@ -179,7 +179,8 @@ final class Watch {
                             + entries(node.shadow.durable.base, node.shadow.durable.lastIndex())
                             + " were durable");
         }
-        // A needless repair keeps a healthy node from voting.
+        // A node that believes it lost entries does not vote until it has them back, so a false
+        // alarm does harm.
         if (recovered.lostEntries() && !node.shadow.logDamaged && node.shadow.lostUpTo == null) {
             broken(
                     "recovery",
@@ -267,10 +268,9 @@ final class Watch {
                     world.census.reached(Sometimes.CONFIGURATION_CUT_OFF);
                 }
                 staysAcknowledged(node, log, from - 1);
-                // A node may truncate a committed entry at an old leader's request if its term is
-                // older than the term in which the entry was committed. That is safe: the entry was
-                // committed without this node's
-                // copy.
+                // An old leader may make a node truncate a committed entry. That is safe if the
+                // node's term is older than the term of the commit, because then the commit did not
+                // count this node's copy.
                 if (from <= committed.size()
                         && log.term >= committedInTerm.get((int) from - 1)
                         && log.termAt(from) == committed.get((int) from - 1).term()) {
@@ -451,7 +451,8 @@ final class Watch {
                 }
             }
             case FOLLOWER -> {
-                // A voter has just acknowledged the leader's removal, so there is a successor.
+                // A leader that steps down because it was removed must ask a voter to take over. It
+                // can always find one, because a voter has just acknowledged the removal.
                 require(
                         !transition.reason().contains("not a voter")
                                 || shadow.askedToTakeOverNanos == world.nowNanos(),
@@ -509,7 +510,7 @@ final class Watch {
                 count > voters.size() / 2,
                 "election (§5.2)",
                 node,
-                () -> "leads term " + term + " with " + count + " votes of that term");
+                () -> "leads term " + term + " with only " + count + " votes in that term");
     }
 
     /**
@@ -517,7 +518,7 @@ final class Watch {
      * or granted a vote (§5.2). Otherwise, a node with a stale log could keep others from starting
      * an election forever.
      *
-     * @param events the events of a step that did not change the role or the term
+     * @param events the events of the step; the role and the term did not change in that step
      */
     void deadlineMoved(SimNode node, Raft raft, List<Event> events) {
         for (Event event : events) {
@@ -627,7 +628,7 @@ final class Watch {
                         node.id
                                 + " commits index "
                                 + raft.commitIndex()
-                                + " of an earlier term by counting");
+                                + " of an earlier term by counting replicas");
             }
         }
         node.shadow.commitIndex = raft.commitIndex();
@@ -662,9 +663,9 @@ final class Watch {
                 broken(
                         "acknowledged (Figure 2)",
                         node.id
-                                + " counts "
+                                + " assumes that "
                                 + peer.id()
-                                + " up to index "
+                                + " has the entries up to index "
                                 + peer.matchIndex()
                                 + ", but that follower acknowledged only "
                                 + promised
@@ -698,7 +699,12 @@ final class Watch {
     void applied(SimNode node, Entry entry, long stateHash) {
         int at = (int) entry.index() - 1;
         if (at > committed.size()) {
-            broken("apply", node.id + " skips to index " + entry.index());
+            broken(
+                    "apply",
+                    node.id
+                            + " applies entry "
+                            + entry.index()
+                            + ", but no node has applied the entry before it");
             return;
         }
         if (at == committed.size()) {
@@ -765,11 +771,11 @@ final class Watch {
                 <= voters.size() + before.size() - common) {
             broken(
                     "configurations (thesis §4.1)",
-                    "majorities of "
+                    "the committed voters changed from "
                             + before
-                            + " and of "
+                            + " to "
                             + voters
-                            + ", which was committed next, need not overlap");
+                            + ", so an old and a new majority might not overlap");
         }
         if (voters.size() > common) {
             world.census.reached(Sometimes.VOTER_ADDED);
@@ -806,7 +812,7 @@ final class Watch {
                 () ->
                         "deletes its newest snapshot, of index "
                                 + index
-                                + ", after which its log begins");
+                                + ", which replaces its compacted entries");
     }
 
     /** Checks that a snapshot has the configuration that was committed at its index (§7). */
@@ -820,7 +826,7 @@ final class Watch {
                 () ->
                         "saves a snapshot of index "
                                 + snapshot.index()
-                                + " with "
+                                + " with the members "
                                 + snapshot.configuration()
                                 + " of index "
                                 + snapshot.configurationIndex()
@@ -854,9 +860,9 @@ final class Watch {
                 "answers",
                 node,
                 () ->
-                        "answers a client with index "
+                        "answers a client with the result of index "
                                 + entry.index()
-                                + ", which is the command of another client");
+                                + ", but that entry is another client's command");
     }
 
     /** Counts a lease read that arrives while the leader holds its lease. */
@@ -889,7 +895,7 @@ final class Watch {
                                 + appliedIndex
                                 + " although index "
                                 + committedBefore
-                                + " was committed before it arrived");
+                                + " was committed before the read arrived");
     }
 
     /** Notes that a client sends a command to a node. */

@@ -16,7 +16,7 @@ final class Words {
                             + world.nodeIds().get(happening.from())
                             + " "
                             + message(happening.payload())
-                            + (node != null && !node.isUp() ? " (down: lost)" : "");
+                            + (node != null && !node.isUp() ? " (lost: the node is down)" : "");
             case TURN -> at + " processes what has arrived";
             case TIMER -> at + " timer";
             case FSYNC -> at + " fsync ended";
@@ -35,7 +35,7 @@ final class Words {
             case OBSERVE -> "harness asks for the status";
             case SNAPSHOT -> at + " snapshot: " + happening.payload();
             case UPKEEP -> "an operator acts";
-            case LONE_CLIENT -> "a lone client checks the answers";
+            case LONE_CLIENT -> "the client with its own keys acts";
             case DISK_WORK -> at + " disk: " + happening.payload();
         };
     }

@@ -209,8 +209,8 @@ function plot(name, data, series, { log = false, height = 200 } = {}) {
   options.series = [{ label: "time", value: (u, v) => (v == null ? "–" : v.toFixed(3) + " s") }, ...series];
   plots.push(new uPlot(options, data, shell(name)));
 }
-/* Latency of every operation. The colour of a mark shows the outcome, its shape the operation. uPlot draws the axes and the cursor.
-     Marks that would cover each other are drawn once. */
+/* Latency of every operation. The colour of a mark shows the outcome, and its shape shows the kind of operation.
+   uPlot draws the axes and the cursor. Marks that would cover each other are drawn once. */
 const visibleGroup = new Map();
 function scatter() {
   const groups = [];
@@ -334,8 +334,8 @@ function scatter() {
   }
   host.after(keys);
 }
-/* Charts follow the view. Visible charts are updated in the next frame, the others when they are scrolled into sight. While the
-     view moves, latencies are drawn with fewer marks. */
+/* The charts show the time range in `view`. When that range changes, visible charts are updated in the next frame, and the others
+   when they are scrolled into sight. While the range moves, latencies are drawn with fewer marks. */
 let syncing = 0,
   moving = 0;
 const still = () => {

@@ -55,8 +55,8 @@ const accused = new Map(D.accused.map(i => [i, true]));
 const accusedOps = [];
 for (let i = 0; i < N; i++) if (accused.has(index[i])) accusedOps.push(i);
 
-/* Each client thread has a lane. After an unknown outcome, a thread continues as a new process. If the number of threads is unknown,
-     processes that do not overlap in time share a lane. */
+/* Each client thread has a lane: a row in the timeline. After an unknown outcome, a thread continues as a new process.
+   If the number of threads is unknown, processes that do not overlap in time share a lane. */
 function assignLanes() {
   const found = [];
   if (D.concurrency > 0) {

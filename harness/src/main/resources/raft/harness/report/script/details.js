@@ -129,7 +129,7 @@ function select(what, quiet) {
         ["action", x.action],
         ["active", (x.proven ? "proven, " : x.status + ", ") + at(x.from) + " to " + at(x.to)],
         ["evidence", x.evidence.join("; ")],
-        ["healed", (x.healed ? "proven: " : "not proven ") + x.healEvidence.join("; ")],
+        ["healed", (x.healed ? "proven: " : "not proven. ") + x.healEvidence.join("; ")],
       ]),
       el(
         "p",
@@ -137,7 +137,7 @@ function select(what, quiet) {
         el(
           "button",
           { type: "button", onclick: () => setView(x.from - (x.to - x.from) * 0.1, x.to + (x.to - x.from) * 0.1) },
-          "Show this time",
+          "Zoom to this fault",
         ),
       ),
     );

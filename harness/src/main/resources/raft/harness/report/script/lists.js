@@ -36,7 +36,7 @@ function fillLists() {
   $("list").replaceChildren(...shown.map(i => row(i, selected?.op === i)));
   if (!shown.length)
     $("list").append(
-      el("div", { class: "empty" }, matches ? "No match here. Zoom out, or press n." : "No operation here."),
+      el("div", { class: "empty" }, matches ? "No match here. Zoom out, or press n for the next match." : "No operation here."),
     );
   const logs = [];
   for (const n of D.nodes)

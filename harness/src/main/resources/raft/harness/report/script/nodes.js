@@ -68,7 +68,7 @@ function line(x1, y1, x2, y2, dash = []) {
   c.setLineDash([]);
 }
 
-/* Marks for log lines, at the lower edge of the bar. Warnings and errors are taller. */
+/* Draws a mark for each line of the node's log output, at the lower edge of the bar. Warnings and errors are taller. */
 function drawLogLines(node, row) {
   let last = -9;
   for (const [when, level] of node.logs) {
@@ -80,7 +80,7 @@ function drawLogLines(node, row) {
   }
 }
 
-/* Draws a mark for each truncation of the node's log. If no messages were recorded, also draws the node's votes as arrows. */
+/* Marks each truncation of the node's Raft log if the view is shorter than 20 s. If no messages were recorded, draws the node's votes as arrows. */
 function drawChanges(node, row) {
   for (const [when, topic, , value] of node.changes) {
     if (when < view.from || when > view.to) continue;
@@ -96,7 +96,7 @@ function drawChanges(node, row) {
 
 // ---- Messages ----
 
-/* The style of the arrows for each purpose of a message. The reader can hide each purpose. */
+/* The arrow style for each group of messages. The user can hide each group. */
 const PURPOSES = {
   vote: { name: "votes", color: "info", dash: [], width: 1.8, shown: true },
   append: { name: "appends", color: "ok", dash: [], width: 1.1, shown: true },
@@ -104,7 +104,7 @@ const PURPOSES = {
   other: { name: "other messages", color: "text", dash: [7, 3], width: 1, shown: true },
 };
 
-/* If more messages are in view, no arrows are drawn, because they would be unreadable. */
+/* If more messages than this are in view, no arrows are drawn, because they would be unreadable. */
 const MESSAGES_MAX = 700;
 const longestMessage = D.messages.reduce((most, message) => Math.max(most, message[1]), 0);
 const purposeOf = message => PURPOSES[D.messageTypes[message[4]][1]];
@@ -199,7 +199,8 @@ function messageAt(px, py) {
 
 // ---- Failures ----
 
-/* A contradiction has a line at its start and its end. A broken rule has one line, and a ring at each node that it names. */
+/* Marks operations that contradict each other with a vertical line at their start and at their end.
+   Marks a broken Raft rule with one vertical line, and with a ring at each node involved. */
 function drawFailures() {
   for (const failure of failures) {
     if (failure.to < view.from || failure.from > view.to) continue;

@@ -1,8 +1,8 @@
 /* Draws the client operations: one row for each client, one bar for each operation. */
 
 const PASSES = [1, 0, 2, 3];
-/* Draws operations that are too dense to tell apart. Each pixel shows its most important outcome, and equal neighbours share one rectangle.
-     Each operation is visited only once, so 100,000 of them fit into one frame. */
+/* Draws operations that are too dense to tell apart. If several operations cover a pixel, it shows the outcome with the highest RANK.
+     Each operation is visited only once, so even 100,000 operations are drawn quickly. */
 const RANK = [2, 1, 3, 4],
   RANK_COLOR = ["", "ok", "open", "fail", "info"];
 function drawDense(ranges, h, gap, scale) {
@@ -79,7 +79,7 @@ function drawOps() {
   c.globalAlpha = 1;
   if (h >= 11 && visible < 1500) drawOpTexts(ranges, h, gap);
   if (h >= 7 && visible < 4000) {
-    // Show the outcome by shape too: a failed operation has a notch, an unknown one a striped end.
+    // Show the outcome by shape too: a notch means failed, and a striped end means unknown.
     c.strokeStyle = colors.surface;
     c.lineWidth = 1.4;
     c.beginPath();

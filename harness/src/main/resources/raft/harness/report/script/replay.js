@@ -1,4 +1,4 @@
-/* Replay: a slider chooses a moment of the visible part. A table shows the role and the log of each node at that moment. */
+/* Replay: a slider chooses a moment in the visible part of the timeline. A table shows the role and the log of each node at that moment. */
 
 const ENTRIES_SHOWN = 8;
 const REPLAY_MILLIS = 10_000;
@@ -10,7 +10,7 @@ const writtenAt = new Map();
 for (let i = 0; i < N; i++)
   if (O.log && O.log[i] && outcome[i] === 1 && !brings(f(i))) writtenAt.set(O.log[i] + "/" + O.term[i], title(i));
 
-/* A node's reported state at one moment. Moving forward is cheap, because a replay asks for one moment after another. */
+/* A node's reported state at one moment. Moving forward applies only the new changes; moving back starts over. */
 class NodeHistory {
   constructor(node) {
     this.node = node;
@@ -20,7 +20,7 @@ class NodeHistory {
   restart() {
     this.next = 0;
     this.time = -Infinity;
-    // If the page lacks the first changes, nothing is known until the node reports again.
+    // The page may omit the node's earliest state changes. Then nothing is known until the node reports again.
     const unknown = this.node.startsLate || !this.node.changes.length;
     this.vote = unknown ? undefined : null;
     this.commit = unknown ? undefined : 0;
@@ -32,7 +32,7 @@ class NodeHistory {
     this.time = time;
     const changes = this.node.changes;
     while (this.next < changes.length && changes[this.next][0] <= time) this.apply(changes[this.next++]);
-    // The page lacks the later changes, so the state after its last change is unknown.
+    // If the page omits the node's later state changes, the state is unknown from here on.
     if (this.node.endsEarly && this.next === changes.length) {
       this.vote = this.commit = this.last = undefined;
       this.entries.clear();
@@ -106,7 +106,7 @@ const fieldRow = (name, value) =>
 const voteAt = ({ vote }, role) =>
   vote === undefined ? "?" : vote && role && vote.term === role[2] ? vote.candidate : "–";
 
-/* One row for each of the newest entries, the oldest first. Nodes that disagree about an entry are marked. */
+/* One row for each of the newest entries, the oldest first. If the nodes disagree about an entry, its cells are marked. */
 function entryRows() {
   const newest = Math.max(0, ...nodeHistories.map(history => Math.max(history.last ?? 0, history.commit ?? 0))),
     tableRows = [];
@@ -171,5 +171,5 @@ $("replay-unknown").textContent = !D.nodes.some(node => node.changes.length)
   : !nodeHistories.every(history => history.reportsLog)
     ? "? means unknown: these nodes report what they commit, but not their other log entries."
     : D.nodes.some(node => node.startsLate || node.endsEarly)
-      ? "? means unknown: this page has only the changes near the " + (failures.length ? "failure." : "end.")
+      ? "? means unknown: this page has the nodes' states only near the " + (failures.length ? "failure." : "run's end.")
       : "";

@@ -1,4 +1,4 @@
-/* The theme, printing, the legend, and the first picture. */
+/* The theme, printing, the legend, and the first drawing of the page. */
 
 function theme(name, keep) {
   document.documentElement.dataset.theme = name;
@@ -64,7 +64,7 @@ if (failures.length)
     ),
   );
 
-/* One button for each purpose hides or shows its messages. */
+/* Each group of messages (votes, appends, ...) gets a button that hides or shows the group. */
 const usedPurposes = new Set(D.messageTypes.map(type => type[1]));
 for (const [id, purpose] of Object.entries(PURPOSES)) {
   if (!usedPurposes.has(id)) continue;

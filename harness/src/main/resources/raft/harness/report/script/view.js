@@ -1,4 +1,4 @@
-/* The part of the run that is visible, and where the run failed. Everything on the page follows `view`. */
+/* The part of the run that is visible, and where the run failed. The timeline and the charts show the time range in `view`. */
 
 const view = { from: runStart, to: runEnd };
 let selected = null,
@@ -9,7 +9,7 @@ let selected = null,
   dirty = true;
 const listeners = [];
 
-/* Where the run failed, the most important place first: a contradiction in the history, or a broken rule. */
+/* The failures of the run, the most important one first. Each is a contradiction in the history or a broken rule. */
 const failures = D.failures.map(([from, to, rule, words]) => ({
   from,
   to,

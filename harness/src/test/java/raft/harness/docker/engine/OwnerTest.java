@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A Docker object is stale only if its owner ran on this machine and is dead. In case of doubt, the
- * object stays.
+ * A Docker object is stale, and may be removed, only if its owner is dead and ran on this machine.
+ * The owner is the process that created the object. In case of doubt, the object stays.
  */
 final class OwnerTest {
     private static final Owner ME = Owner.here("r1");

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks the exact text of {@link PacketRules}. Tests with containers check that a kernel accepts
- * it.
+ * Checks the exact rules that {@link PacketRules} generates. Tests with containers check that a
+ * kernel accepts them.
  */
 final class PacketRulesTest {
     private static final List<Link> LINK = List.of(new Link("n1", "n2"));

@@ -56,7 +56,7 @@ final class CourseTest {
                 3,
                 "min(body[\"leader_commit\"], before + len(entries))",
                 "min(body[\"leader_commit\"], len(self.log))",
-                "but its leader has confirmed its log only up to index"),
+                "but the leader's message covers the log only up to index"),
         COUNTS_UNSENT_ENTRIES(
                 3,
                 "max(self.match[source], body[\"match\"])\n            self.next",
@@ -114,7 +114,7 @@ final class CourseTest {
                 5,
                 "self.save(len(self.log) + 1, [{\"term\": self.term, \"op\": None}])",
                 "pass",
-                "still wait for an entry of its own term"),
+                "of earlier terms cannot be committed"),
         REFUSES_WHAT_MAY_HAPPEN(
                 5,
                 HIGHER_TERM,
@@ -123,7 +123,7 @@ final class CourseTest {
                         + "                if self.role == \"leader\" and entry[\"op\"]:\n"
                         + "                    self.send(entry[\"op\"][\"client\"], type=\"error\","
                         + " code=11, in_reply_to=entry[\"op\"][\"msg_id\"])\n",
-                "but this write had been refused"),
+                "but the write of that value had been refused"),
         READS_ITS_OWN_STATE(
                 5,
                 "            self.save(len(self.log) + 1, [{\"term\": self.term, \"op\": {**body,"

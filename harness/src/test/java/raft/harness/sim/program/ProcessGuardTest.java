@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 
 class ProcessGuardTest {
     /**
-     * Plays the lab in a second JVM. It prints a temporary folder and the process ID of a program
-     * that it started, then waits to be killed. The program ends when its input is closed, but
-     * leaves a child with an empty environment.
+     * Stands in for the lab in a second JVM. It prints a temporary folder and the process ID of a
+     * program that it started, then waits to be killed. The program ends when its input is closed,
+     * but its child process keeps running. That child has no environment variables.
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Program parent = Program.find("sh", List.of("-c", "env -i sleep 600 & read -r _"));

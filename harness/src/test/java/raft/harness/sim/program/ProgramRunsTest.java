@@ -71,7 +71,7 @@ class ProgramRunsTest {
 
             assertThat(cluster.view("n1").role()).isEqualTo("leader");
             assertThat(cluster.nowNanos()).isZero();
-            // The next timer is the heartbeat, which counts from the program's new time.
+            // The program's clock jumped ahead, so its next timer is only one heartbeat away.
             assertThat(cluster.nextNanos()).isLessThan(election.timeNanos());
         }
     }
@@ -81,11 +81,12 @@ class ProgramRunsTest {
         ProgramRuns runs = wrong("random.Random(seed)", "random.Random()");
 
         assertThat(runs.difference(runs.scenario(1, 3, 1_000, "register")))
-                // Any node may be named: by chance, a node can pick the same number in both runs.
+                // The message may name any node, because a node can happen to pick the same random
+                // number in both runs.
                 .containsPattern("n\\d answered line \\d+ differently the second time: a clock");
     }
 
-    /** Maelstrom's Python Raft has this bug. */
+    /** An old AppendEntries truncates the follower's log. Maelstrom's Python Raft has this bug. */
     @Test
     void truncationByOldMessagesIsFoundAndTheSavedScenarioRepeatsIt() throws Exception {
         ProgramRuns runs =

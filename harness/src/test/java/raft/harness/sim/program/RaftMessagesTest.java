@@ -164,7 +164,9 @@ class RaftMessagesTest {
         assertThat(say(follower, leader, vote)).isEmpty();
         assertThat(say(follower, leader, vote)).isEmpty();
         assertThat(say(follower, other, vote))
-                .isEqualTo("one vote per term (§5.2): n2 voted for n1 in term 3, and then for n3");
+                .isEqualTo(
+                        "one vote per term (§5.2): n2 voted for n1 in term 3, and then voted for"
+                                + " n3");
         follower.life++;
         assertThat(say(follower, leader, vote)).isEmpty();
 
@@ -174,10 +176,10 @@ class RaftMessagesTest {
         assertThat(keeping.sent(follower, leader, granted, 0).words()).isEmpty();
         follower.life++;
         assertThat(keeping.sent(follower, other, granted, 0).words())
-                .endsWith("n2 voted for n1 in term 3, was killed, and then for n3");
+                .endsWith("n2 voted for n1 in term 3, was killed, and then voted for n3");
     }
 
-    /** Delivers one entry of term 3 in a request without a number. */
+    /** Delivers one entry of term 3 in a request without a msg_id. */
     private void deliver(int before) {
         String body =
                 "{'type':'append_entries','term':3,'prev_log_index':%d,'entries':[{'term':3}]}"

@@ -112,7 +112,7 @@ final class TravelTest {
     /** Every way to reach an event gives the same world and the same calls of the listener. */
     @Test
     void goingBackEndsWhereAFreshRunDoes() {
-        // The run must be long enough for a waypoint to be created.
+        // Travel prepares a second simulation for going back only if the run is long enough.
         Recorded recorded = Recorded.of(Scenario.ofSeed(3, 30_000), NodeCode.right());
         Witness goer = new Witness();
         Travel travel =
@@ -135,7 +135,7 @@ final class TravelTest {
         assertThat(goer.heard).isEqualTo(other.heard);
     }
 
-    /** After a user's change, the events' numbers no longer match the loaded run. */
+    /** After a user's change, the event numbers no longer match those of the recorded run. */
     @Test
     void goingBackKeepsWhatWasChangedByHand() {
         Recorded recorded = Recorded.of(Scenario.ofSeed(3, 10_000), NodeCode.right());
@@ -204,7 +204,7 @@ final class TravelTest {
         long elected = travel.eventCount();
         long electedNanos = travel.nowNanos();
         travel.goTo(0);
-        // If the first candidate loses all votes, another election is needed.
+        // If all votes for the first candidate are dropped, another election is needed.
         int dropped = 0;
         while (travel.eventCount() < elected) {
             for (Occurrence pending : travel.world().pending()) {
@@ -280,7 +280,8 @@ final class TravelTest {
         travel.run(() -> false, travel.nowNanos() + 2_000_000_000L);
         travel.heal(kill);
         travel.run(() -> travel.world().view("n2").term() > 1, Long.MAX_VALUE);
-        assertThat(why(travel, "n2", "votedFor")).startsWith("n2 moved to term 2, like n");
+        assertThat(why(travel, "n2", "votedFor"))
+                .startsWith("n2 moved to term 2, which it learned from n");
     }
 
     /** Returns the first line of the story of a field's last change. */
@@ -326,8 +327,8 @@ final class TravelTest {
     }
 
     /**
-     * A typical lesson: load a run, go to the first violation, go back, change one thing, and see
-     * the violation disappear.
+     * A typical use: load a run, go to the first violation, go back, change one thing, and see the
+     * violation disappear.
      */
     @Test
     void oneChangedDeliveryMakesAViolationDisappear() throws IOException {

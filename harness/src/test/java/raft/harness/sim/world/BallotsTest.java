@@ -74,7 +74,9 @@ final class BallotsTest {
         assertThat(world.brokenRules())
                 .singleElement()
                 .asString()
-                .contains("up-to-date (§5.4.1): n3 asks for votes with a log up to 2 of term 1");
+                .contains(
+                        "up-to-date (§5.4.1): n3 claims in a vote request that its log ends at"
+                                + " index 2 of term 1");
     }
 
     /** Node n3 is a learner according to its log, and its leader asks it to take over. */
