@@ -56,16 +56,16 @@
     <snakeyaml.version>3.2</snakeyaml.version>
     <autoservice.version>1.1.1</autoservice.version>
     <googlejavaformat.version>1.37.0</googlejavaformat.version>
-    <!-- JUnit tags that surefire runs or skips. The profile 'nightly' runs the long tests instead. -->
+    <!-- JUnit tags that surefire runs or skips. The profile 'nightly' overrides both lists. -->
     <test.groups/>
     <test.excludedGroups>containers,browser,terminal,nightly</test.excludedGroups>
-    <!-- Test classes that run at the same time. They share one JVM, so each class is loaded and compiled only once. -->
+    <!-- Number of test classes that run at the same time. They share one JVM, so each class is loaded and compiled only once. -->
     <test.threads>4</test.threads>
     <!-- Most test JVMs live for about a minute. Without the optimising compiler they need a third less time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <test.jvm>-XX:+UseSerialGC -Xmn256m -XX:ReservedCodeCacheSize=200m --enable-native-access=ALL-UNNAMED</test.jvm>
     <skipITs>false</skipITs>
-    <!-- CI builds the static checks in a separate folder, so that they can run at the same time as the tests. -->
+    <!-- CI gives the static checks their own build folder, so that they can run at the same time as the tests. -->
     <build.folder>target</build.folder>
     <!-- If true, the tests overwrite the golden transcripts with the current output. -->
     <raft.golden.rewrite>false</raft.golden.rewrite>
@@ -174,7 +174,7 @@
             <argLine>-XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
             <environmentVariables>
               <RAFT_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</RAFT_JAVA_OPTIONS>
-              <!-- A second build would disturb the one that runs the tests. -->
+              <!-- The tests call ./raft. It must not start a second build while this one runs. -->
               <RAFT_NO_BUILD>1</RAFT_NO_BUILD>
             </environmentVariables>
             <groups>containers,browser,terminal</groups>
@@ -304,8 +304,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- Turned off: checks of taste (names, summaries, nested imports), and the warning about arrays in records. The
-                     inner loops of the searches use such records and never compare them. -->
+                <!-- Turned off: style checks (names, summaries, nested imports), and the warning about arrays in records. The
+                     inner loops of the checker use such records and never compare them. -->
                 <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/(src/test|generated-sources)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:BadImport:OFF -Xep:EnumOrdinal:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ArrayRecordComponent:OFF</arg>
                 <!-- Passes Error Prone's JVM options to the compiler, which is a separate process if Maven runs on an older Java. -->
                 <arg>-J-XX:VMOptionsFile=${maven.multiModuleProjectDirectory}/.mvn/jvm.config</arg>

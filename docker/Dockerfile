@@ -1,4 +1,4 @@
-# Builds the node's image with plain Docker. Needs an image registry:
+# Builds the node's image with plain Docker. The base images come from a registry:
 #
 #     mvn -Dquick package && docker build -f docker/Dockerfile -t raft-node .
 #

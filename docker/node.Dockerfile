@@ -2,6 +2,6 @@
 ARG RUNTIME
 FROM ${RUNTIME}
 COPY raft-node.jar /opt/raft/raft-node.jar
-# Serial garbage collector and C1 compiler only: five nodes share two cores, and a fast start matters more than peak speed.
+# Serial garbage collector and C1 compiler only: five nodes may have to share two cores, and a fast start matters more than peak speed.
 ENTRYPOINT ["/opt/java/bin/java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xms16m", "-Xmx160m", "-Xss512k", \
             "-XX:-UsePerfData", "-XX:+ExitOnOutOfMemoryError", "-jar", "/opt/raft/raft-node.jar"]

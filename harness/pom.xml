@@ -73,7 +73,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <!-- The longest tests come early in the alphabet. They start first, so all JVMs end at about the same time. -->
+        <!-- Alphabetical order starts the longest tests first, so the parallel test JVMs end at about the same time. -->
         <configuration><runOrder>alphabetical</runOrder></configuration>
       </plugin>
     </plugins>

@@ -97,7 +97,7 @@
         </configuration>
       </plugin>
       <!-- The launcher ./raft runs this module's jar in raft-shell/target. The jar's manifest lists the libraries in lib/.
-           With the class path lib/*, their order would depend on the disk, and Java ignores its class cache if the order changes. -->
+           With a wildcard (lib/*), their order would depend on the file system, and Java ignores its class cache if the order changes. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -161,7 +161,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables><raft.home>${project.basedir}/..</raft.home></systemPropertyVariables>
-          <!-- In this order, the last tests are short, and all JVMs end at about the same time. -->
+          <!-- In this order, the last tests are short, so the parallel test JVMs end at about the same time. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>
         <executions>

@@ -1,4 +1,4 @@
-// Command etcd-raft is one node of a key-value store on etcd's Raft library, which it uses unmodified.
+// Command etcd-raft is one node of a key-value store. It uses etcd's Raft library unmodified.
 //
 // It speaks Maelstrom's protocol (JSON lines) and serves the workload lin-kv; reads go through the log.
 // If the lab offers its protocol extension (docs/programs.md), the node takes the time, a random seed and a disk
@@ -53,8 +53,8 @@ type request struct {
 	From   json.RawMessage `json:"from,omitempty"`
 	To     json.RawMessage `json:"to,omitempty"`
 
-	Raft    []byte   `json:"raft,omitempty"`    // only in type raft: a message of the library
-	NodeID  string   `json:"node_id,omitempty"` // only in type init, like the next fields
+	Raft    []byte   `json:"raft,omitempty"`    // a message of the library; only if Type is "raft"
+	NodeID  string   `json:"node_id,omitempty"` // this field and those below: only if Type is "init"
 	NodeIDs []string `json:"node_ids,omitempty"`
 	Lab     *struct {
 		Time, Seed int64
@@ -256,7 +256,7 @@ func (n *node) apply(command []byte) {
 	n.answer(r, answer)
 }
 
-// report ends the answer to an input line: it tells the lab the state of this node and the time of its next tick.
+// report tells the lab this node's state and the time of its next tick. It is the last output for each input line.
 func (n *node) report() {
 	status := n.raft.BasicStatus()
 	step := fields{"type": "step", "wake": n.nextTick, "role": roles[status.RaftState], "term": status.Term,

@@ -28,7 +28,7 @@ type Message struct {
 type Node struct {
 	me     string
 	nodes  []any      // the names of all nodes
-	random *rand.Rand // the same seed gives the same run
+	random *rand.Rand // take all random numbers from here, so that a seed repeats the run
 	disk   string     // a folder that survives the process (chapter 6)
 	out    []Message  // messages to send
 	wake   any        // when to call tick, in milliseconds (for example now + 100), or nil

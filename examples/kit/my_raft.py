@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The starter kit of the course in docs/course. It reads and writes messages and keeps time.
 
-Copy it, and write your Raft into the class Node:  ./raft test --bin ./my_raft.py --chapter 1
+Copy it, and write your Raft in the class Node. To test it, run:  ./raft test --bin ./my_raft.py --chapter 1
 """
 import json, random, sys
 

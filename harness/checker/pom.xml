@@ -17,8 +17,8 @@
   <properties>
     <!-- Projects that use only the checker may still run on Java 21. -->
     <maven.compiler.release>21</maven.compiler.release>
-    <!-- These tests check millions of histories. With the optimising JIT compiler they need a quarter less time, and
-         another tenth less if it inlines only small methods. -->
+    <!-- These tests check millions of histories. So this module keeps the optimising JIT compiler on, unlike the parent POM.
+         That saves a quarter of the time. Inlining only small methods saves another tenth. -->
     <test.compiler>-XX:FreqInlineSize=60</test.compiler>
     <test.threads>2</test.threads>
   </properties>

@@ -6,7 +6,7 @@
 # it as the leader. So the store is linearizable under partitions and pauses. But it forgets everything when it is killed,
 # and a run with --faults kill reports that as a violation.
 #
-# Replace `Store` by your own Raft, and report its real term, indexes and trace in `answer` and `Http`.
+# Replace `Store` by your own Raft, and make `answer` and `Http` report its real term, indexes and votes.
 # Save its state in the folder RAFT_DATA_DIR.
 # raft-node/PROTOCOL.md describes the protocol.
 import http.server
@@ -75,7 +75,7 @@ class Store:
 def answer(frame):
     operation, flags = take(frame, 2)
     if operation not in (GET, PUT, CAS, DELETE) or flags != 0:
-        raise Refusal(UNSUPPORTED, f"Operation {operation} with flags {flags} is not known here.")
+        raise Refusal(UNSUPPORTED, f"Operation {operation} with flags {flags} is not supported.")
     key = sized(frame, 2, KEY_MAX)
     expected = sized(frame, 4, VALUE_MAX) if operation == CAS and number(frame, 1) else None
     value = sized(frame, 4, VALUE_MAX) if operation in (PUT, CAS) else None
@@ -92,7 +92,7 @@ class Client(socketserver.StreamRequestHandler):
     def handle(self):
         hello = io.BytesIO(sized(self.rfile, 4, HELLO_MAX))
         if take(hello, 4) != b"RAFT" or number(hello, 2) < 1:
-            return self.send(b"RAFT" + struct.pack(">HB", 1, 1) + text(">H", b"Only version 1 is spoken here."))
+            return self.send(b"RAFT" + struct.pack(">HB", 1, 1) + text(">H", b"This node supports only version 1."))
         self.send(b"RAFT" + struct.pack(">HB", 1, 0) + text(">B", STORE.id.encode()) + text(">B", CLUSTER.encode()))
         request_id = None
         while request_id != 0:
@@ -112,7 +112,7 @@ class Http(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         status = {"id": STORE.id, "role": "leader" if STORE.id == STORE.leader else "follower", "term": 1,
                   "leader": STORE.leader, **dict.fromkeys(("commitIndex", "appliedIndex", "lastIndex"), STORE.index)}
-        # Your Raft reports a line for each vote, new term and new role. The lab checks them.
+        # In /trace, report one JSON line for each vote, new term and new role. The lab checks these lines.
         trace = json.dumps({"n": 1, "event": "vote", "term": 1, "votedFor": STORE.leader})
         body = {"/status": json.dumps(status), "/health": "ok", "/trace": trace}.get(self.path.split("?")[0])
         self.send_response(404 if body is None else 200)

@@ -1,5 +1,5 @@
-# antietcd as a system under test. The build context holds node/ and node_modules/, which ./prepare fetches before the build:
-# containers might have no access to a package registry.
+# antietcd as a system under test. The build context holds Node.js in node/ and antietcd in node_modules/.
+# ./prepare puts them there before the build, because containers might have no access to a package registry.
 ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 COPY node/ /opt/node/

@@ -1,5 +1,5 @@
-# etcd as a system under test. The build context holds etcd/, which ./prepare unpacks from Debian's package before the build,
-# because containers might be unable to reach a package mirror.
+# etcd as a system under test. Before the build, ./prepare unpacks Debian's package into etcd/.
+# The build downloads no packages, because containers might be unable to reach a package mirror.
 ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 COPY etcd/usr/bin/etcd /usr/bin/etcd

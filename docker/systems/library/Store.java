@@ -16,7 +16,7 @@ interface Store {
     /** Returns whether the key existed. */
     boolean delete(String key) throws Exception;
 
-    /** What this member believes at the moment. */
+    /** Returns this node's current view of its role, its term and the leader. */
     default Status status() {
         return new Status("follower", 0, null);
     }

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Compiles ${out}/source against a Raft library. The script ./prepare sets the properties out and library.*. -->
+<!-- Compiles ${out}/source against a Raft library. The script ./prepare sets the properties "out" and "library.*". -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

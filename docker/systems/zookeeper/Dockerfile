@@ -4,8 +4,8 @@ ARG JAVA
 FROM ${JAVA}
 COPY lib /opt/zookeeper
 COPY start /opt/zookeeper/start
-# Start one of two servers, and stop it when it tries to reach the other. On exit, Java saves the loaded classes, which halves the time
-# of all later starts.
+# Run ZooKeeper once: on exit, Java saves the loaded classes, which halves the time of all later starts.
+# The server is configured with one peer that does not exist. Stop the server when it tries to reach that peer.
 USER 0
 RUN MY_ID=1 CONFIG="dataDir=/data\nclientPort=7001\nadmin.serverPort=7002\nserver.1=127.0.0.1:7000:7003\nserver.2=127.0.0.1:7004:7005" \
       timeout 60 /opt/zookeeper/start >/tmp/log 2>&1 & \

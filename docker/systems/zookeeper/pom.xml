@@ -15,7 +15,7 @@
       <artifactId>zookeeper</artifactId>
       <version>${zookeeper.version}</version>
       <exclusions>
-        <!-- Two logging libraries would compete. -->
+        <!-- The server logs through slf4j-simple, so exclude the other logging libraries. -->
         <exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-log4j12</artifactId></exclusion>
         <exclusion><groupId>ch.qos.logback</groupId><artifactId>*</artifactId></exclusion>
         <!-- Only for TLS with OpenSSL. -->

@@ -18,7 +18,10 @@ import java.util.stream.Collectors;
 
 /** One member of a jgroups-raft cluster. Reads and writes are entries of its log. */
 final class Member implements Store, StateMachine {
-    /** The usual protocols for TCP. A missing member is noticed after two seconds instead of 40. */
+    /**
+     * The usual protocols for TCP. A missing member is noticed after two seconds; the default is
+     * 40.
+     */
     private static final String PROTOCOLS =
             """
             <config xmlns="urn:org:jgroups">
@@ -72,8 +75,9 @@ final class Member implements Store, StateMachine {
                 channel.connect("lab");
                 return handle;
             } catch (SecurityException e) {
-                // The others still list this member from before its restart. The channel has closed
-                // its log, so the next try needs a new channel, which applies the log again.
+                // The join was refused, because the other members still list this member from
+                // before its restart. The failed channel has closed its log, so the next try needs
+                // a new channel. That channel applies the log again from the start.
                 channel.close();
                 values.clear();
                 Thread.sleep(500);

@@ -13,7 +13,7 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
 import org.junit.jupiter.api.Test;
 
-/** Checks the dependencies in ARCHITECTURE.md, and that the simulated code is deterministic. */
+/** Checks the dependencies between packages, and that the simulated code is deterministic. */
 final class ArchitectureTest {
     private static final JavaClasses NODE =
             new ClassFileImporter()
@@ -53,7 +53,9 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(
                         new DescribedPredicate<JavaClass>(
-                                "are in another package than " + String.join(", ", allowed)) {
+                                "are in other raft packages, except ["
+                                        + String.join(", ", allowed)
+                                        + "]") {
                             @Override
                             public boolean test(JavaClass seen) {
                                 return seen.getPackageName().startsWith("raft")
@@ -71,8 +73,8 @@ final class ArchitectureTest {
     }
 
     /**
-     * Allowed because the state machine reads snapshots from streams. None of the listed classes
-     * opens files.
+     * The state machine may use these I/O classes, because it reads snapshots from streams. None of
+     * them opens files.
      */
     private static final java.util.List<String> READ_FROM =
             java.util.List.of(

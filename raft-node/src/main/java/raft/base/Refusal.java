@@ -1,6 +1,6 @@
 package raft.base;
 
-/** Why the server did not run a request. Codes are on the wire: never reuse one. */
+/** Why the server did not run a request. Clients receive the numeric codes, so never reuse one. */
 public enum Refusal {
     /** A reason that this version does not know. Like every refusal, it means "not applied". */
     OTHER(0),

@@ -93,8 +93,9 @@ public final class ClientCodec {
     }
 
     /**
-     * Encodes a request without frame and id: code, flags, session, fields. The log entry holds the
-     * same bytes, so the state machine reads exactly what the client sent.
+     * Encodes a request's code, flags, session and fields, without the frame's length and the
+     * request id. The log entry holds the same bytes, so the state machine reads exactly what the
+     * client sent.
      */
     public static Bytes encodeCommand(Request request) {
         return Output.bytes(out -> CommandCodec.write(out, request));

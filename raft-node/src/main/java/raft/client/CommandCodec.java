@@ -195,7 +195,7 @@ final class CommandCodec {
         try {
             return readKnown(in, code, consistency);
         } catch (IllegalArgumentException e) {
-            // The request classes check their own limits. Their messages are clauses, so make a
+            // The request classes check their own limits. Turn their error text into a full
             // sentence.
             throw in.invalid("Invalid request: " + e.getMessage() + ".");
         }

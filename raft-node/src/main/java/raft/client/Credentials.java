@@ -91,8 +91,8 @@ public final class Credentials {
     }
 
     /**
-     * Like {@link #load}, but does not check whether the key matches the certificate or the
-     * certificate is valid today. The other side finds out when it connects.
+     * Like {@link #load}, but checks neither the key nor the certificate's dates. If they are
+     * wrong, the TLS handshake fails.
      */
     public static Credentials unchecked(Path certificate, Path key, Path authorities)
             throws IOException {
@@ -122,8 +122,8 @@ public final class Credentials {
     }
 
     /**
-     * Returns the context for connections that do not use the engines below. A server must then
-     * demand client certificates itself.
+     * Returns the context for connections that do not use {@link #serverEngine} or {@link
+     * #clientEngine}. A server must then demand client certificates itself.
      */
     public SSLContext context() {
         return context;
@@ -166,7 +166,7 @@ public final class Credentials {
         }
     }
 
-    /** Returns one clause that says what is wrong with the other side. */
+    /** Explains a TLS error in a few words. In the result, "it" means the other side. */
     public static String explain(SSLException e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateExpiredException) {

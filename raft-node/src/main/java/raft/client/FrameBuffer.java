@@ -94,7 +94,9 @@ public final class FrameBuffer {
         start = 0;
     }
 
-    /** Returns whether the received bytes are a TLS alert: the server speaks only TLS. */
+    /**
+     * Returns whether the received bytes are a TLS alert, which means that the server requires TLS.
+     */
     boolean holdsTlsAlert() {
         return data.position() - start >= 2 && data.get(start) == 0x15 && data.get(start + 1) == 3;
     }

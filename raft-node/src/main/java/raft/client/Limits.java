@@ -12,9 +12,9 @@ public final class Limits {
     public static final int VALUE_BYTES_MAX = 1 << 20;
 
     /**
-     * Maximum value of a frame's length field. A cas request carries two values and a key. There is
-     * some spare room, so that a slightly too large value gets a refusal instead of a closed
-     * connection.
+     * Maximum value of a frame's length field. It is large enough for a cas request, which carries
+     * two values and a key. There is some spare room, so that a slightly too large value gets a
+     * refusal instead of a closed connection.
      */
     public static final int FRAME_BYTES_MAX = 2 * VALUE_BYTES_MAX + 4096;
 

@@ -40,7 +40,7 @@ public record Member(String id, String peerAddress, boolean voter) {
         int sizeBytes = address.getBytes(StandardCharsets.UTF_8).length;
         if (sizeBytes < 1 || sizeBytes > Limits.ID_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "an address has 1 to "
+                    "an address must have 1 to "
                             + Limits.ID_BYTES_MAX
                             + " bytes, this one has "
                             + sizeBytes);

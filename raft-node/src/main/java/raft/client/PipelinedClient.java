@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Sends many requests at once, over one or more connections that share one thread.
  *
  * <p>Requests made while the thread is busy are sent together, which saves system calls. Like
- * {@link ClientConnection}, this client never retries a request and never follows a leader hint. It
- * has no timeouts: a request ends with its reply or with its connection.
+ * {@link ClientConnection}, this client never retries a request and never follows a leader hint.
+ * Requests have no timeout: a request waits until its reply arrives or its connection closes.
  */
 public final class PipelinedClient implements AutoCloseable {
     private static final int SEND_BYTES = 256 << 10;
@@ -120,8 +120,8 @@ public final class PipelinedClient implements AutoCloseable {
     }
 
     /**
-     * Runs {@code work} on the client's thread, like callbacks. Does nothing if the client is
-     * closed.
+     * Runs {@code work} on the client's thread, which also runs the callbacks. Does nothing if the
+     * client is closed.
      */
     public void execute(Runnable work) {
         hand(work);

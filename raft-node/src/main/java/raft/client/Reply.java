@@ -10,7 +10,7 @@ import raft.base.Refusal;
  */
 public sealed interface Reply {
     /**
-     * The request took effect exactly once, between request and reply.
+     * The request took effect exactly once, after it was sent and before this reply.
      *
      * @param term the term in which it was answered; 0 if unknown
      * @param logIndex index of the request's log entry, or the index that a read reflects; 0 if

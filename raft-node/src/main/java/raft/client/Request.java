@@ -6,8 +6,8 @@ import raft.base.Bytes;
 import raft.base.Refusal;
 
 /**
- * A client's request. It concerns the store ({@link Read}, {@link Write}, alone or {@link
- * InSession}), a session ({@link Session}) or the cluster ({@link Admin}).
+ * A client's request. It concerns the store (a {@link Read}, a {@link Write}, or a write wrapped in
+ * {@link InSession}), a session ({@link Session}) or the cluster ({@link Admin}).
  *
  * <p>A key holds one type: a value, a list, a counter, a set, a queue or a lock. The first write
  * decides the type, until {@link Delete} (or {@link Release}, for a lock) removes the key. A write
@@ -154,8 +154,8 @@ public sealed interface Request {
     }
 
     /**
-     * Adds to a set, which may already contain the element. Answers {@link Result.Number}: the new
-     * size of the set.
+     * Adds an element to a set, unless the set already contains it. Answers {@link Result.Number}:
+     * the new size of the set.
      */
     record AddToSet(Bytes key, Bytes element) implements Write {
         public AddToSet {
@@ -308,8 +308,8 @@ public sealed interface Request {
         record StartElection() implements Admin {}
 
         /**
-         * Reads the configuration that the contacted node uses, on any node. Answers {@link
-         * Result.Configuration}.
+         * Reads the configuration that the contacted node uses. Any node accepts this request.
+         * Answers {@link Result.Configuration}.
          */
         record ReadConfiguration() implements Admin {}
     }

@@ -19,13 +19,14 @@ import java.util.concurrent.locks.LockSupport;
  * once even if it is sent several times (thesis §6.3). If the server does not support sessions, a
  * write is not repeated after a missing answer.
  *
- * <p>{@link Reply.Ok} means that the request took effect once, {@link Reply.Refused} that it never
- * will. {@link Reply.Unknown} means that the client could not find out in time. If there is no
- * answer within two seconds, the client sends the request again. Administrative requests are not
- * safe to repeat, so it waits for their answer until the time is up.
+ * <p>{@link Reply.Ok} means that the request took effect once. {@link Reply.Refused} means that it
+ * did not take effect and never will. {@link Reply.Unknown} means that the client could not find
+ * out in time. If there is no answer within two seconds, the client sends the request again.
+ * Administrative requests are not safe to repeat, so it waits for their answer until the time is
+ * up.
  *
- * <p>One call runs at a time; calls from several threads wait for each other. To see every attempt,
- * use {@link ClientConnection}.
+ * <p>One call runs at a time; calls from several threads wait for each other. To send a request
+ * without retries, use {@link ClientConnection}.
  */
 public final class SessionClient implements AutoCloseable {
     private static final long ATTEMPT_MILLIS_MAX = 2_000;
@@ -90,8 +91,8 @@ public final class SessionClient implements AutoCloseable {
             if (!(registered instanceof Reply.Ok)) {
                 return registered;
             }
-            // No other write is open, so lowestOpen is this write's own number. If an earlier write
-            // with unknown outcome arrives after this one, the store does not run it.
+            // The second 'sequence' is the lowest number that this client still waits for. So the
+            // store does not run an earlier write that arrives after this one.
             long sequence = ++lastSequence;
             attempts.request = new Request.InSession(session, sequence, sequence, write);
             Reply reply = attempts.untilCertain(true);
@@ -125,8 +126,7 @@ public final class SessionClient implements AutoCloseable {
     }
 
     /**
-     * Marks the session as used without a write, so that it is not the next one that the store
-     * evicts.
+     * Marks the session as recently used, so that the store evicts other sessions first.
      *
      * @return the reply. It is a refusal with {@link Refusal#SESSION_EXPIRED} if the store has
      *     evicted the session; the next write then registers a new session
@@ -252,8 +252,9 @@ public final class SessionClient implements AutoCloseable {
         }
 
         /**
-         * Returns whether an earlier attempt may have ended differently. That is impossible for
-         * WRONG_TYPE: the session stores this answer and repeats it for every attempt.
+         * Returns whether the refusal applies only to this attempt, so that an earlier attempt may
+         * have taken effect. WRONG_TYPE applies to all attempts, because the session stores that
+         * answer and repeats it.
          */
         private static boolean speaksOfThisAttempt(Reply.Refused refused) {
             return refused.reason() != Refusal.WRONG_TYPE;

@@ -202,7 +202,7 @@ public sealed interface Wire {
             return flush();
         }
 
-        /** Sends the TLS alert that says what was wrong, as far as the socket takes it. */
+        /** Tries to send the TLS alert that says what was wrong. Does not wait for the socket. */
         private void sayWhy() {
             try {
                 wrapHandshake();

@@ -5,9 +5,9 @@ import raft.base.Refusal;
 import java.util.List;
 
 /**
- * Log compaction with snapshots (§7, thesis §5): decides when to take a snapshot, sends and
- * receives snapshots in chunks, and removes the log entries that a snapshot covers. {@link
- * Snapshots} knows which snapshots exist.
+ * Log compaction with snapshots (Raft paper §7, Ongaro's thesis §5): decides when to take a
+ * snapshot, sends and receives snapshots in chunks, and removes the log entries that a snapshot
+ * covers. {@link Snapshots} knows which snapshots exist.
  */
 final class Compaction {
     private final State state;
@@ -52,8 +52,8 @@ final class Compaction {
     }
 
     /**
-     * Handles a snapshot that did not fit on the disk. This node tries again later, when deletes
-     * may have made the snapshot smaller.
+     * Handles a snapshot that did not fit on the disk. This node tries again later, because clients
+     * may have deleted keys by then.
      */
     void snapshotFailed() {
         for (long requestId : snapshots.captured()) {
@@ -71,8 +71,8 @@ final class Compaction {
     /** Adopts a snapshot of committed entries that is now on the disk, and compacts the log. */
     private void adopt(Snapshot snapshot) {
         if (snapshot.index() == snapshots.newestIndex()) {
-            // This node has both taken this snapshot and received it from the leader. Both have the
-            // same name and so the same file, which must stay.
+            // This node has both taken this snapshot and received it from the leader. The two
+            // copies share one file, so it must not be deleted.
             return;
         }
         if (snapshot.index() < snapshots.newestIndex()) {
@@ -212,7 +212,8 @@ final class Compaction {
     }
 
     /**
-     * Replaces the log by a snapshot that is newer than everything this node knows to be committed.
+     * Installs a snapshot that is ahead of this node's commit index. Later entries are kept only if
+     * the log matches the snapshot's last entry.
      */
     private void restore(Snapshot snapshot) {
         boolean keepsSuffix = log.matches(snapshot.index(), snapshot.term());
@@ -235,8 +236,8 @@ final class Compaction {
     void snapshotSpoilt(long index, long term) {
         Snapshots.Receipt receipt = snapshots.receipt();
         if (receipt != null && receipt.index == index && receipt.term == term) {
-            // The leader will send its last chunk again after a while. This node then asks for the
-            // first one.
+            // The leader gets no answer, so it will send the final chunk again. This node then asks
+            // for the snapshot from its beginning.
             snapshots.receipt(null);
         }
     }

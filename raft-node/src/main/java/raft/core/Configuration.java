@@ -93,9 +93,7 @@ public record Configuration(List<Member> members) {
         return member != null && member.voter;
     }
 
-    /**
-     * Returns a copy that contains {@code member}, instead of any other member with the same id.
-     */
+    /** Returns a copy with {@code member} added. It replaces a member with the same id. */
     Configuration with(Member member) {
         List<Member> all = new ArrayList<>(without(member.id).members);
         all.add(member);

@@ -10,9 +10,10 @@ import java.util.List;
 /** What the driver (the caller of {@link Raft#step}) must do, in the order given. */
 public sealed interface Effect {
     /**
-     * Write and fsync, then answer {@link Event.Persisted} with this ticket or a later one. Tickets
-     * increase by one. The driver need not wait for the disk before it executes the next effects:
-     * the algorithm itself holds back every message that must wait.
+     * Write and fsync, then answer {@link Event.Persisted} with this ticket. Tickets increase by
+     * one, and an answer also confirms all earlier tickets. The driver need not wait for the disk
+     * before it executes the next effects: the algorithm itself holds back every message that must
+     * wait.
      */
     record Persist(long ticket, List<LogWrite> writes) implements Effect {
         public Persist {
@@ -83,7 +84,8 @@ public sealed interface Effect {
     /**
      * Store a chunk of a snapshot that is being received. The chunk at offset 0 starts a new
      * snapshot. After the last chunk, make the snapshot durable and answer {@link
-     * Event.SnapshotReceived} or {@link Event.SnapshotSpoilt}.
+     * Event.SnapshotReceived}. If the snapshot is unusable or does not fit on the disk, answer
+     * {@link Event.SnapshotSpoilt}.
      */
     record KeepChunk(long index, long term, long offsetBytes, Bytes data, boolean last)
             implements Effect {}

@@ -50,19 +50,19 @@ final class Elections {
                     state.term(), null, "election timeout; this node may not start an election");
         }
         if (membership.latest().contains(config.self())) {
-            // The leader sends nothing to a removed learner. So the learner must contact the
-            // voters, or it would never learn of its removal.
+            // The leader sends nothing to a removed learner. So a learner sends pre-vote requests
+            // to the voters, or it would never learn of its removal.
             transitions.askForPreVotes();
         }
         electionTimer.draw(state.nowNanos());
     }
 
     /**
-     * Returns whether this node must ignore a request for its vote, including the request's term
-     * (thesis §4.2.3).
+     * Returns whether this node must ignore a request for its vote (thesis §4.2.3). The node then
+     * does not adopt the request's term either.
      *
-     * <p>During a leadership transfer the successor does get the vote, because the old leader gave
-     * up its lease first.
+     * <p>During a leadership transfer, a live leader or a lease is no reason to ignore the
+     * successor's request. The old leader has already given up its lease.
      */
     boolean isDisruptive(Message message) {
         return switch (message) {
@@ -206,7 +206,7 @@ final class Elections {
                     "This node lost entries that it had acknowledged; it cannot start an election"
                             + " until it has them back.");
         } else if (leaseMayHold()) {
-            // This node's own vote counts like any other, and a leader's lease may depend on it.
+            // A candidate votes for itself, and this node must not vote while a lease may hold.
             state.refuse(
                     requestId,
                     Refusal.NOT_POSSIBLE_NOW,

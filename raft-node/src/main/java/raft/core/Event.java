@@ -78,7 +78,10 @@ public sealed interface Event {
     /** The disk had no space for the snapshot that {@link Effect.CaptureState} asked for. */
     record SnapshotFailed() implements Event {}
 
-    /** All chunks of {@link Effect.KeepChunk} are durable and form a valid snapshot. */
+    /**
+     * All chunks that {@link Effect.KeepChunk} asked to store are durable and form a valid
+     * snapshot.
+     */
     record SnapshotReceived(Snapshot snapshot) implements Event {}
 
     /** The received snapshot was damaged or did not fit on the disk, and was discarded. */

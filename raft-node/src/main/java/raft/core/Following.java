@@ -129,8 +129,8 @@ final class Following {
         if (!state.repair.isRunning()) {
             state.commitUpTo(heartbeat.commit());
         } else if (heartbeat.commit() > 0) {
-            // A heartbeat's commit index never exceeds what the leader believes this node holds.
-            // So the leader may not know yet that this node has lost entries.
+            // The leader believes that this node holds all entries up to the heartbeat's commit
+            // index. This node may have lost some of them, so tell the leader.
             durability.sendAfterLog(from, state.repairNeeded(log.lastIndex()));
         }
     }

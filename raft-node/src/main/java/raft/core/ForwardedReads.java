@@ -26,7 +26,7 @@ final class ForwardedReads {
      */
     private long askedCommitIndex;
 
-    /** Oldest confirmation first, so the read indexes never decrease. */
+    /** Reads for which the leader has sent a read index, oldest first. */
     private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
 
     private record Confirmed(long requestId, long readIndex) {}
@@ -53,8 +53,8 @@ final class ForwardedReads {
     }
 
     /**
-     * Returns whether there has been no answer for {@code patienceNanos}. Request or answer may be
-     * lost.
+     * Returns whether there has been no answer for {@code patienceNanos}. The request or its answer
+     * may then have been lost.
      */
     boolean isOverdue(long nowNanos, long patienceNanos) {
         return !asked.isEmpty() && nowNanos - askedNanos >= patienceNanos;
@@ -95,7 +95,7 @@ final class ForwardedReads {
         }
     }
 
-    /** Returns all reads that were not served, in the order of their requests to the leader. */
+    /** Returns all reads that were not served, oldest first. */
     List<Long> unserved() {
         List<Long> all = new ArrayList<>(confirmed.stream().map(Confirmed::requestId).toList());
         all.addAll(asked);

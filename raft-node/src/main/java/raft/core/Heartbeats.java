@@ -72,7 +72,7 @@ final class Heartbeats {
     }
 
     /**
-     * Extends the lease by the rounds that a majority has answered.
+     * Extends the lease if a majority has answered a new round.
      *
      * <p>A node that received a heartbeat refuses to elect another leader for one election timeout
      * on its own clock. So the lease starts when the heartbeat was sent, before any node received

@@ -9,9 +9,11 @@ import java.util.TreeMap;
  * Rules that must hold after every step of a node. The checks are cheap enough to run always. A
  * violation stops the node.
  *
- * <p>The message of a violation begins with the rule's name and a colon, here and in other classes.
+ * <p>The message of a violation begins with the rule's name and a colon. Other classes use the same
+ * form.
  *
- * <p>The static methods, such as {@link #committed}, check a single action of a leader.
+ * <p>{@link #check} runs after each step. Methods such as {@link #committed} each check one action
+ * of a leader.
  *
  * <p>Other classes check these rules, because it is cheaper there: the log is contiguous and its
  * terms never decrease ({@link RaftLog#append}), committed entries are never truncated ({@link
@@ -43,7 +45,7 @@ final class Invariants {
                 && votedFor != null
                 && !votedFor.equals(raft.votedFor())) {
             throw new IllegalStateException(
-                    "one vote a term (§5.2): the vote of term "
+                    "one vote per term (§5.2): the vote of term "
                             + term
                             + " changed from "
                             + votedFor
@@ -145,7 +147,7 @@ final class Invariants {
                             + index
                             + " of term "
                             + state.log.termAt(index)
-                            + " by counting");
+                            + " by counting replicas");
         }
         int durable = 0;
         for (NodeId voter : state.membership.voters()) {
@@ -162,7 +164,7 @@ final class Invariants {
             throw new IllegalStateException(
                     "commit rule (§5.3): index "
                             + index
-                            + " is committed, but durable on "
+                            + " is committed, but is durable on only "
                             + durable
                             + " of "
                             + state.membership.voters());
@@ -171,8 +173,8 @@ final class Invariants {
 
     /**
      * Checks that a leader sends a member no entries from before the member was added. Those
-     * entries may list a replaced node as a voter. That node has forgotten its votes, so it might
-     * vote twice in one term.
+     * entries may list a voter that has since lost its disk. That node has forgotten its votes, so
+     * it might vote twice in one term.
      */
     static void sent(NodeId peer, Progress progress, int entryCount) {
         if (entryCount > 0 && progress.nextIndex() <= progress.addedIndex()) {
@@ -189,8 +191,9 @@ final class Invariants {
 
     /**
      * Checks a read that a leader is about to serve (thesis §6.4). The leader must have committed
-     * an entry of its term. The read's heartbeat round must have begun after the read arrived. The
-     * state must include everything that the leader knew to be committed when the read arrived.
+     * an entry of its term. The heartbeat round that confirms the leadership must have begun after
+     * the read arrived. The leader must have applied everything that the leader knew to be
+     * committed when the read arrived.
      */
     static void served(State state, Role.Leader leader, Role.PendingRead read) {
         if (state.commitIndex() < leader.termStartIndex
@@ -215,7 +218,7 @@ final class Invariants {
         if (state.commitIndex() < leader.termStartIndex
                 || state.appliedIndex() < state.commitIndex()) {
             throw new IllegalStateException(
-                    "read rule (thesis §6.4.1): served by a lease with commit "
+                    "read rule (thesis §6.4.1): a read is served under a lease with commit "
                             + state.commitIndex()
                             + ", applied "
                             + state.appliedIndex()
@@ -235,9 +238,9 @@ final class Invariants {
                 ? null
                 : "read rule (thesis §6.4): the leader sent read index "
                         + readIndex
-                        + ", but "
+                        + ", but the follower's commit index was already "
                         + knownCommitIndex
-                        + " was known to be committed when the reads arrived";
+                        + " when it asked";
     }
 
     /**

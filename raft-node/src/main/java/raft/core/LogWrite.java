@@ -31,8 +31,8 @@ public sealed interface LogWrite {
      * Removes the entries up to {@code index}, which a snapshot on the disk covers (§7).
      *
      * @param term term of the entry at {@code index}
-     * @param keepsSuffix whether the entries after {@code index} stay. False if the log does not
-     *     hold the entry at {@code index}; then the whole log is removed
+     * @param keepsSuffix whether the entries after {@code index} stay. False if the log has no
+     *     entry with this index and term; then the whole log is removed
      */
     record StartAfter(long index, long term, boolean keepsSuffix) implements LogWrite {}
 }

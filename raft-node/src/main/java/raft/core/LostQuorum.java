@@ -11,9 +11,9 @@ import java.util.List;
  * entries in this node's log count as committed, even if they never were.
  *
  * <p>The node becomes the only voter. For this, its log gets an entry of kind {@link
- * Entry.Kind#RECOVERY} at the end, in a new term in which the node has voted for itself. So the
- * node wins its next election, and nodes that are added later learn from the log what happened.
- * This class does not keep out old nodes with older data: for that, the cluster needs a new id.
+ * Entry.Kind#RECOVERY} at the end, in a new term in which the node has voted for itself. Nodes that
+ * are added later learn from this entry what happened. This class does not stop the lost nodes from
+ * rejoining with their old data. To keep them out, give the cluster a new id.
  */
 public final class LostQuorum {
     private LostQuorum() {}

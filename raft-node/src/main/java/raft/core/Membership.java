@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * The configurations in this node's log. The latest one applies, committed or not (thesis §4.1). If
- * it is truncated, the one before applies again.
+ * its entry is removed from the log, the previous configuration applies again.
  *
  * <p>Keeps the newest configuration that this node knows to be committed, and all later ones.
  */
@@ -168,7 +168,7 @@ final class Membership {
     /**
      * Returns why {@code change} is impossible now, in one sentence, or null if it is possible.
      *
-     * @param change a promotion or a removal must name a current member
+     * @param change if it promotes or removes a node, that node must be a member
      */
     @Nullable String objection(Change change) {
         Configuration now = latest();

@@ -22,7 +22,7 @@ public sealed interface Message {
 
     /**
      * Asks whether the receiver would vote for the sender in {@code prospectiveTerm}. The answer is
-     * no promise and changes neither term nor vote (thesis §9.6).
+     * not a promise and changes neither term nor vote (thesis §9.6).
      */
     record PreVoteRequest(long term, long prospectiveTerm, long lastLogIndex, long lastLogTerm)
             implements Message {}

@@ -47,7 +47,7 @@ final class MessageCheck {
                     + state.term();
         }
         if (term < state.term()) {
-            // The message is stale, so this node at most tells the sender the current term.
+            // A stale message needs no checks: at most, this node replies with its current term.
             return null;
         }
         NodeId leader = term == state.term() ? state.leader() : null;
@@ -58,9 +58,9 @@ final class MessageCheck {
             case Message.PreVoteRequest(long _, long next, long lastIndex, long lastTerm) ->
                     next == term + 1
                             ? ofPosition(lastIndex, lastTerm, term)
-                            : "terms rise one by one (§5.1): pre-vote for term "
+                            : "terms rise one by one (§5.1): got a pre-vote request for term "
                                     + next
-                                    + " in term "
+                                    + " from a node in term "
                                     + term;
             case Message.VoteRequest(long _, long lastIndex, long lastTerm, boolean _) ->
                     ofPosition(lastIndex, lastTerm, term);
@@ -83,7 +83,10 @@ final class MessageCheck {
         };
     }
 
-    /** Checks an entry's index and term in a message of {@code messageTerm}. */
+    /**
+     * Checks an entry's index and term. The message that names the entry was sent in {@code
+     * messageTerm}.
+     */
     private static @Nullable String ofPosition(long index, long term, long messageTerm) {
         boolean possible =
                 index == 0
@@ -95,7 +98,7 @@ final class MessageCheck {
                         + index
                         + " and term "
                         + term
-                        + " in term "
+                        + " from a node in term "
                         + messageTerm;
     }
 
@@ -107,7 +110,8 @@ final class MessageCheck {
         if (broken == null) {
             broken = ofEntry(index, term, append.term());
         }
-        // If the logs do not match here, nothing is appended. Then this node does not know
+        // If the logs do not match at prevLogIndex, nothing is appended. Then this node does not
+        // know
         // which configuration precedes the entries, so it cannot check membership changes.
         boolean meets = index < log.baseIndex() || log.matches(index, term);
         long firstNewIndex = 0;

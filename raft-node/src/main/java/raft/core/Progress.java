@@ -8,10 +8,10 @@ import java.util.ArrayDeque;
  * Replication state of one follower, kept by the leader.
  *
  * <p>PROBE: the leader does not know yet where the logs match, so it sends one AppendEntries at a
- * time. REPLICATE: the logs match, and the leader pipelines entries, up to a maximum of messages
- * and bytes. SNAPSHOT: the log cannot supply the next entry, so the follower receives a snapshot in
- * chunks, one at a time (§7). The transfer continues with the same snapshot even if newer ones
- * appear.
+ * time. REPLICATE: the logs match, and the leader pipelines entries, with a limit on the
+ * unacknowledged messages and bytes. SNAPSHOT: the log cannot supply the next entry, so the
+ * follower receives a snapshot in chunks, one at a time (§7). The transfer continues with the same
+ * snapshot even if newer ones appear.
  */
 final class Progress {
     enum State {
@@ -174,7 +174,7 @@ final class Progress {
                 || (state == State.PROBE && rejectedPrevIndex != nextIndex - 1);
     }
 
-    /** Probes from {@code next} on, but never at or below the known match. */
+    /** Probes from {@code next} on, but never at or below {@link #matchIndex}. */
     void probeFrom(long next) {
         state = State.PROBE;
         nextIndex = Math.max(matchIndex + 1, next);
@@ -182,7 +182,7 @@ final class Progress {
         probeOutstanding = false;
     }
 
-    /** Allows the leader to repeat an unacknowledged message, because it may be lost. */
+    /** Allows the leader to repeat an unacknowledged message, because it may have been lost. */
     void retryProbe() {
         probeOutstanding = false;
     }
@@ -205,7 +205,8 @@ final class Progress {
     }
 
     /**
-     * Returns whether the match index may have dropped since the last call; for {@link Invariants}.
+     * Returns whether the match index may have dropped since the last call. {@link Invariants} uses
+     * this.
      */
     boolean hasForgotten() {
         boolean forgot = forgetful;

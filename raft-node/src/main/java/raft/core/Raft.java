@@ -14,8 +14,8 @@ import java.util.Map;
  * The Raft algorithm of one node: events in, effects out.
  *
  * <p>One thread owns this object. It has no clock, disk, network or state machine: the caller
- * passes the current time and events, and executes the effects. The same construction and the same
- * calls always give the same effects. The simulator and the tests rely on that.
+ * passes the current time and events, and executes the effects. The same constructor arguments and
+ * the same calls always give the same effects. The simulator and the tests rely on that.
  *
  * <p>It implements:
  *
@@ -87,7 +87,7 @@ public final class Raft {
     }
 
     /**
-     * Handles events in order, all at the same time.
+     * Handles events in order. The time is {@code nowNanos} for all of them.
      *
      * @param nowNanos monotonic time, never less than in the previous call
      * @return what the caller must do, in order
@@ -180,7 +180,7 @@ public final class Raft {
     }
 
     /**
-     * Starts a pre-vote if this node may stand for election. Every attempt checks the permission
+     * Starts a pre-vote if this node may stand for election. Every attempt checks this condition
      * again, because a snapshot may have changed the members.
      */
     private void stand(String reason) {
@@ -320,8 +320,8 @@ public final class Raft {
     }
 
     /**
-     * Removes and returns the client request that this entry answers; 0 if there is none. If
-     * another leader's entry took this index, the request is given up.
+     * Removes the client request that waits for this entry and returns its id, or 0 if there is
+     * none. If another leader's entry took this index, the request is given up.
      */
     private long takeRequest(Entry entry) {
         if (!(state.role() instanceof Role.Leader leader)) {

@@ -13,7 +13,7 @@ import java.util.List;
  *     picked at random from [this, 2 × this)
  * @param heartbeatNanos time between a leader's heartbeats; at most a third of the election timeout
  * @param leaseDriftPercent maximum difference in clock speed that leases tolerate (thesis §6.4.1);
- *     {@link #NO_LEASE} turns leases off. The same on all members
+ *     {@link #NO_LEASE} turns leases off. Must be the same on all members
  * @param seed seed of all randomness; must be a different one after each restart
  */
 public record RaftConfig(

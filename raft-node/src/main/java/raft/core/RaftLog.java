@@ -183,8 +183,8 @@ final class RaftLog {
     }
 
     /**
-     * Returns the index to compact to. Goes back from {@code index} by at most {@code keptBytes} of
-     * entries, and stops at the base.
+     * Returns the index to compact to, so that at most {@code keptBytes} of the entries up to
+     * {@code index} stay in the log.
      */
     long indexBehind(long index, long keptBytes) {
         long at = index;

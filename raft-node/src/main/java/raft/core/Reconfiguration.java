@@ -12,7 +12,7 @@ import java.util.List;
 final class Reconfiguration {
     private static final int CATCH_UP_ROUNDS_MAX = 10;
 
-    /** Election timeouts that one catch-up round may take before the leader gives up. */
+    /** The leader gives up if one catch-up round takes this many election timeouts. */
     private static final int CATCH_UP_TIMEOUTS = 20;
 
     private final State state;
@@ -37,8 +37,7 @@ final class Reconfiguration {
         } else if (state.commitIndex() < leader.termStartIndex) {
             // Erratum to thesis §4.1: a leader may not know of a change that an earlier leader left
             // uncommitted. If it made its own change now, majorities of the two new configurations
-            // might not
-            // overlap.
+            // might not overlap.
             state.refuse(
                     requestId,
                     Refusal.NOT_POSSIBLE_NOW,
@@ -71,8 +70,9 @@ final class Reconfiguration {
     }
 
     /**
-     * Cancels the running promotion if the change removes its learner, and returns whether it did.
-     * This lets an operator remove a dead learner without waiting for the promotion to time out.
+     * If the change removes the learner that is catching up, cancels its promotion and returns
+     * true. This lets an operator remove a dead learner without waiting for the promotion to time
+     * out.
      */
     private boolean endsCatchUp(Role.Leader leader, Role.CatchUp catchUp, Change change) {
         boolean ends = change.equals(new Change.Remove(catchUp.learner()));
@@ -82,7 +82,7 @@ final class Reconfiguration {
         return ends;
     }
 
-    /** Returns whether a majority of the voters after the change has answered lately. */
+    /** Returns whether a majority of the voters in {@code after} has answered recently. */
     private boolean keepsQuorum(Role.Leader leader, Configuration after) {
         List<NodeId> voters = after.voters();
         long answering =
@@ -153,9 +153,9 @@ final class Reconfiguration {
     }
 
     /**
-     * Tells a node that it was removed. A leader sends nothing to removed nodes, so most of them
-     * never learn of their removal and keep asking for votes. The leader answers with the entries
-     * up to the removal. Then the node stops asking and can report that it was removed.
+     * Tells a node that it was removed. A leader stops replicating to removed nodes, so most of
+     * them miss their removal and keep asking for votes. The leader answers such a request with the
+     * entries up to the removal. Then the node stops asking and can report that it was removed.
      */
     void tellRemoved(NodeId from, Message.PreVoteRequest request) {
         long known = request.lastLogIndex();

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The node is repaired as soon as its log is at least as up-to-date as it was before the loss
  * (§5.4.1). If the log ends in the same term as before, it holds the same entries again, by log
- * matching (§5.3). If the log ends in a later term, the leader of that term was elected without
- * this node's vote, by a majority that holds every committed entry (§5.4).
+ * matching (§5.3). If the log ends in a later term, it matches the log of that term's leader. That
+ * leader holds every entry committed in earlier terms (§5.4), because no node votes while it is
+ * missing entries that it had acknowledged.
  */
 final class Repair {
     private @Nullable LogEnd target;

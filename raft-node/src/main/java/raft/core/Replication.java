@@ -81,8 +81,9 @@ final class Replication {
                 compaction.sendChunk(peer, progress, pinned);
                 return;
             }
-            // The leader does not know the log of a new member, so it sends a probe even if there
-            // are no new entries. Otherwise the member would wait for the next client's command.
+            // The leader does not know the log of a new member. To find out where the logs match,
+            // it sends an AppendEntries even if there are no new entries. Otherwise the member
+            // would not catch up until a client sends a command.
             boolean unknown =
                     progress.state() == Progress.State.PROBE
                             && progress.matchIndex() < log.lastIndex();
@@ -143,8 +144,9 @@ final class Replication {
         }
         progress.heard(state.nowNanos());
         if (!progress.isStaleRejection(rejected.prevLogIndex())) {
-            // Both sides skip whole terms (§5.3). The follower's hint skips its entries of newer
-            // terms; now the leader does the same in its own log.
+            // Both sides skip whole terms (§5.3). The follower's hint is its last entry that may
+            // match. From there, the leader goes back past its own entries whose term is newer than
+            // the hint's term.
             long hint = Math.min(rejected.hintIndex(), rejected.prevLogIndex() - 1);
             progress.probeFrom(log.lastIndexWithTermAtMost(hint, rejected.hintTerm()) + 1);
         }

@@ -82,8 +82,7 @@ abstract sealed class Role {
         final ArrayDeque<Round> unconfirmedRounds = new ArrayDeque<>();
 
         /**
-         * No other node can be elected before this time (thesis §6.4.1). Without a lease, this time
-         * has already passed.
+         * End of the leader's lease (thesis §6.4.1). Without a lease, this time has already passed.
          */
         long leaseEndNanos;
 
@@ -130,7 +129,7 @@ abstract sealed class Role {
      * @param from follower that will serve the read; null if this node will
      * @param requestId id of the client's request, or the token of the follower's {@link
      *     Message.ReadIndexRequest}
-     * @param round heartbeat round that confirms the read; 0 until a round starts after its arrival
+     * @param round heartbeat round that confirms the read; 0 until that round starts
      * @param arrival commit index and heartbeat round when the read arrived, for {@link Invariants}
      */
     record PendingRead(

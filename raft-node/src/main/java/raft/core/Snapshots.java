@@ -135,9 +135,7 @@ final class Snapshots {
         return isCapturing() || appliedBytes >= snapshotLogBytes;
     }
 
-    /**
-     * Notes that the newest snapshot covers all applied entries. It may have come from the leader.
-     */
+    /** Notes that the newest snapshot covers all applied entries. */
     void coversAll() {
         appliedBytes = 0;
     }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.base.Bytes;
 
 /**
- * Whether there is room for more data: on this node's disk, on the disks of a majority, in the
- * state machine, and in memory for the log.
+ * Decides whether there is room for more data: on this node's disk, on the disks of a majority, in
+ * the state machine, and in the in-memory log.
  *
  * <p>If a disk or the state machine is full, only commands that need room are refused. The space
  * that is left on a full disk is reserved for terms, votes, deletes and membership changes. So a
@@ -20,7 +20,7 @@ final class Space {
      */
     static final int LOG_GROWTH_MAX = 4;
 
-    /** Election timeouts between two attempts to free space with a snapshot. */
+    /** Pause between two attempts to free space with a snapshot, in election timeouts. */
     private static final int SNAPSHOT_PAUSE_TIMEOUTS = 10;
 
     private final RaftConfig config;

@@ -15,9 +15,9 @@ import java.util.function.ToLongFunction;
  * together. For example, {@link #append} adds an entry to the log, updates the members and queues
  * the disk write.
  *
- * <p>The classes that implement the sections of the paper share this object; it does not depend on
- * them. Only {@link Raft}'s thread may use it. Term and vote change only in {@link #saveHardState},
- * and only {@link Transitions} changes the role.
+ * <p>{@link Elections}, {@link Replication} and the other parts of the algorithm share this object.
+ * It does not depend on them. Only {@link Raft}'s thread may use it. Term and vote change only in
+ * {@link #saveHardState}, and only {@link Transitions} changes the role.
  */
 final class State {
     final RaftConfig config;
@@ -47,7 +47,7 @@ final class State {
      */
     Role.@Nullable Transfer openTransfer;
 
-    // Valid for the current step.
+    // The time and the effects of the current step (one call of Raft.step).
     private long nowNanos;
     private List<Effect> effects = new ArrayList<>();
 
@@ -82,7 +82,7 @@ final class State {
      */
     void nowNanos(long next) {
         if (next < nowNanos) {
-            throw new IllegalStateException("time fell from " + nowNanos + " to " + next);
+            throw new IllegalStateException("time went back from " + nowNanos + " to " + next);
         }
         nowNanos = next;
     }
@@ -128,9 +128,9 @@ final class State {
     }
 
     /**
-     * When this node last heard from a leader. A new term does not reset the time, because the old
-     * leader may not know of the new term yet. A restarted node has forgotten the time and assumes
-     * that it heard from a leader at the moment of the restart.
+     * When this node last heard from a leader. A new term does not reset this time, because the old
+     * leader may still serve reads under its lease. A restarted node has forgotten the time and
+     * assumes that it heard from a leader at the moment of the restart.
      */
     long leaderHeardNanos() {
         return leaderHeardNanos;
@@ -202,7 +202,10 @@ final class State {
         commitIndex = Math.max(commitIndex, index);
     }
 
-    /** Ends a running {@link Repair} once the durable log is as up-to-date as before the loss. */
+    /**
+     * Ends a running {@link Repair} once the durable log is as up-to-date as it was before it lost
+     * entries.
+     */
     void continueRepair() {
         if (repair.isRunning()) {
             long index = durability.durableIndex();
@@ -212,7 +215,7 @@ final class State {
 
     /**
      * Acknowledges to the leader that the logs agree up to {@code index}, once these entries are
-     * durable. During a repair, reports the missing entries instead.
+     * durable. During a {@link Repair}, tells the leader instead that entries are missing.
      */
     void acknowledge(NodeId leader, long index) {
         durability.sendAfterLog(

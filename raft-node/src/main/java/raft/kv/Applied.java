@@ -4,7 +4,9 @@ import raft.base.Refusal;
 import raft.client.Reply;
 import raft.client.Result;
 
-/** The outcome of a read or of one command of the log. It is the same on every node. */
+/**
+ * The outcome of a read or of one command of the log. A command has the same outcome on every node.
+ */
 public sealed interface Applied {
     /**
      * The store ran the request. In a session, this may be the stored answer to a duplicate write.
@@ -26,8 +28,8 @@ public sealed interface Applied {
     /**
      * Returns the reply for the client.
      *
-     * @param term term of the log entry
-     * @param logIndex index of the log entry
+     * @param term term of the log entry; for a read, the node's current term
+     * @param logIndex index of the log entry; for a read, the applied index
      */
     default Reply reply(long term, long logIndex) {
         return switch (this) {

@@ -43,7 +43,8 @@ final class Hash {
 
     /**
      * Returns a sequence's fingerprint after an element was appended. The fingerprint is the sum of
-     * element × BASE^(number of elements after it), so that the first element can be removed too.
+     * element × BASE^(number of elements after it). This form lets {@link #withoutFirst} subtract
+     * the first element.
      */
     static long appended(long sequence, long element) {
         return sequence * BASE + element;

@@ -131,7 +131,10 @@ public final class Image {
         return new Image(lastIndex, stateHash, items, sessions);
     }
 
-    /** Collects small fields in a buffer. Larger ones go straight to the sink. */
+    /**
+     * Collects fields in a buffer. A field that is larger than the buffer goes straight to {@code
+     * sink}.
+     */
     private static final class Writer {
         private ByteBuffer out = ByteBuffer.allocate(FIRST_BUFFER_BYTES);
         private final Consumer<ByteBuffer> sink;

@@ -50,7 +50,8 @@ sealed interface Item {
     /**
      * A value with its version.
      *
-     * @param contentHash stored, so that replacing the value need not hash the old one again
+     * @param contentHash the hash of value and version; it is kept so that a write need not hash
+     *     the old value again
      */
     record Plain(Bytes value, long version, long contentHash) implements Item {
         @Override

@@ -19,8 +19,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The replicated state machine (§2): the keys, what they hold, and the clients' sessions (thesis
- * §6.3).
+ * The replicated state machine (Raft paper, §2): the keys, what they hold, and the clients'
+ * sessions (Ongaro's thesis, §6.3).
  *
  * <p>The state, the answers and {@link #stateHash} depend only on the sequence of applied commands.
  * {@link #apply} never throws because of a command's content, since every node must get past a
@@ -191,8 +191,8 @@ public final class KeyValueStore {
     }
 
     /**
-     * Replaces the whole state by that of a snapshot, which is read piece by piece. If it throws,
-     * nothing was changed.
+     * Replaces the whole state by that of a snapshot, which is read piece by piece. If this method
+     * throws, the state is unchanged.
      *
      * @param snapshot what {@link Image#writeTo} wrote, on any node
      * @throws IOException if the snapshot cannot be read to its end
@@ -460,7 +460,7 @@ public final class KeyValueStore {
                 Refusal.TOO_LARGE,
                 "The key holds "
                         + kind.words
-                        + ", which would have more than "
+                        + ", which would grow to more than "
                         + Limits.COLLECTION_BYTES_MAX
                         + " bytes.");
     }

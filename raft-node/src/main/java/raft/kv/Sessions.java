@@ -17,13 +17,14 @@ import java.util.function.Supplier;
  * twice runs only once (thesis §6.3).
  *
  * <p>If there are too many sessions, or their answers take too much memory, the least recently used
- * session is evicted. "Recently" refers to log indexes, so all nodes evict the same one. The
- * session of the entry being applied is the most recent and is never evicted. The alternative in
- * thesis §6.3 is to put the leader's time into each entry. But then a leader whose clock is ahead
- * could expire all sessions.
+ * session is evicted. Log order decides which session that is, so all nodes evict the same one. The
+ * session of the entry being applied is the most recent and is never evicted.
+ *
+ * <p>Thesis §6.3 also suggests expiring sessions by a time that the leader puts into each entry.
+ * This class does not, because a leader whose clock is ahead could then expire all sessions.
  */
 final class Sessions {
-    /** Maximum size of all stored answers together. Beyond it, sessions are evicted too. */
+    /** Maximum size of all stored answers together. Beyond this size, sessions are evicted. */
     static final long ANSWER_BYTES_MAX = 64L << 20;
 
     /**
@@ -49,8 +50,8 @@ final class Sessions {
     }
 
     /**
-     * Changes the limit. Excess sessions are evicted at the next registration or write in a
-     * session.
+     * Changes the limit. Excess sessions are evicted when a client next opens a session or writes
+     * in one.
      */
     void limit(int newCountMax) {
         countMax = newCountMax;
@@ -78,7 +79,7 @@ final class Sessions {
     }
 
     /**
-     * Opens a session. Its id is the entry's index, which is unique.
+     * Opens a session. Its id is the index of the log entry that opens it, so the id is unique.
      *
      * @return the id
      */

@@ -40,10 +40,11 @@ import javax.net.ssl.SSLException;
  * sent something, hands all requests to the event loop together, and writes the answers in as few
  * packets as possible.
  *
- * <p>It limits the number of connections, the time for the handshake, and the number and size of
- * unanswered requests. A request beyond a limit is refused as busy, so it is certainly not applied.
- * If there are too many connections, the one that has been idle for the longest time is closed. If
- * a client does not fetch its answers, the server stops reading from it.
+ * <p>It limits the number of connections, the time for the handshake, and the number and total size
+ * of unanswered requests. If too many requests or bytes are waiting, a new request is refused as
+ * busy, so it is certainly not applied. If there are too many connections, the one that has been
+ * idle for the longest time is closed. If a client does not fetch its answers, the server stops
+ * reading from it.
  *
  * <p>Large requests and answers that are partly transferred share a limited amount of memory. If
  * there is none left, a client waits for it, and clients that hold memory without making progress
@@ -53,7 +54,7 @@ final class ClientServer implements Closeable {
     static final int OUTSTANDING_PER_CONNECTION_MAX = 1024;
     static final int OUTSTANDING_MAX = 16_384;
 
-    /** How long a client has to read the reason why the server closes its connection. */
+    /** Time that a client gets to read the last answer before the server closes its connection. */
     private static final int FAREWELL_MILLIS_MAX = 5000;
 
     private static final int UNFETCHED_ANSWERS_MAX = 2 * OUTSTANDING_PER_CONNECTION_MAX;
@@ -148,7 +149,7 @@ final class ClientServer implements Closeable {
         private final Wire wire;
         private final FrameBuffer frames = new FrameBuffer();
 
-        /** Answers that are not encoded yet. Until then, they share their values with the store. */
+        /** Answers that are not encoded yet. They share their values with the store. */
         private final ArrayDeque<Answer> answers = new ArrayDeque<>();
 
         private final ArrayDeque<ByteBuffer> unsent = new ArrayDeque<>();
@@ -168,7 +169,10 @@ final class ClientServer implements Closeable {
         private boolean closed;
         private int outstandingCount;
 
-        /** When bytes were last received; {@link #movedNanos} also counts sent bytes. */
+        /**
+         * When bytes were last received. {@link #movedNanos} is the same for bytes in either
+         * direction.
+         */
         private long heardNanos;
 
         private long movedNanos;
@@ -352,7 +356,8 @@ final class ClientServer implements Closeable {
         } catch (IOException e) {
             log.warn("cannot accept a client: " + e);
             if (!closeIdlest(null)) {
-                // Accept no clients until the next sweep. Otherwise the selector would retry at
+                // Accept no clients until sweep() runs again, within about a second. Otherwise the
+                // selector would retry at
                 // once and forever, for example if there are no file descriptors left.
                 acceptKey.interestOps(0);
             }
@@ -568,7 +573,7 @@ final class ClientServer implements Closeable {
     private void closeSlow(Connection connection) {
         counters.clientsClosedSlow.incrementAndGet();
         if (!connection.greeted || connection.closeWhenSent || !connection.unsent.isEmpty()) {
-            // The client does not expect a reason here, or would not read it.
+            // Send no error message: the client does not expect one now, or would not read it.
             close(connection);
             return;
         }
@@ -677,7 +682,7 @@ final class ClientServer implements Closeable {
                             && connection.wire.flush();
             if (allSent && connection.closeWhenSent && !connection.draining) {
                 // Closing with unread bytes in the socket would reset the connection, and the
-                // reset could overtake the reason that was just sent.
+                // reset could destroy the last answer.
                 connection.wire.shutdownOutput();
                 connection.draining = true;
             }

@@ -18,7 +18,7 @@ final class Counters {
     final AtomicLong peerRefusals = new AtomicLong();
     final AtomicLong peerProtocolErrors = new AtomicLong();
 
-    /** Frames from peers with a wrong checksum. */
+    /** Frames that arrived from a peer and had a wrong checksum. */
     final AtomicLong checksumErrors = new AtomicLong();
 
     final AtomicLong fsyncs = new AtomicLong();
@@ -47,7 +47,7 @@ final class Counters {
     final AtomicLong repliesRefused = new AtomicLong();
     final AtomicLong repliesUnknown = new AtomicLong();
 
-    /** Duplicate requests that were answered from their session. */
+    /** Duplicate writes that got the answer stored in the client's session. */
     final AtomicLong sessionDuplicates = new AtomicLong();
 
     List<Count> snapshot() {

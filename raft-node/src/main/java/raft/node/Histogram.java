@@ -18,10 +18,7 @@ final class Histogram {
     /** Percentiles at one moment. */
     record Summary(long count, long sum, long p50, long p99, long max) {}
 
-    /**
-     * Records a value. Negative ones count as 0; they can occur if clocks are read in the wrong
-     * order.
-     */
+    /** Records a value. A negative value counts as 0. */
     void record(long value) {
         long counted = Math.max(0, value);
         counts.incrementAndGet(bucket(counted));

@@ -24,11 +24,11 @@ import javax.net.ssl.SSLParameters;
  * node.
  *
  * <pre>
- * GET /status                    everything, one JSON object
+ * GET /status                    the node's status as one JSON object
  * GET /metrics                   metrics for Prometheus
  * GET /health                    200 while the event loop answers, otherwise 503
  * GET /log?from=I&amp;count=N        entries from index I on
- * GET /trace?after=N&amp;count=M      trace lines with numbers above N, JSON Lines
+ * GET /trace?after=N&amp;count=M      up to M lines of the {@link Trace} after line N
  * </pre>
  */
 final class HttpStatus {

@@ -77,7 +77,7 @@ public final class Main {
         }
     }
 
-    /** Returns the cause in one line. It comes first in the message, so that it is easy to find. */
+    /** Describes the cause of a fatal error in one line. */
     private static String rule(Throwable cause) {
         String message = cause.getMessage();
         return message != null

@@ -12,7 +12,9 @@ import java.util.concurrent.TimeUnit;
  * Java would then close the file.
  */
 final class MarkThread implements Runnable {
-    /** How far the mark may lag behind the log after a power loss. */
+    /**
+     * Pause before each sync. A power loss can undo the updates of the mark made during this pause.
+     */
     private static final long PAUSE_MILLIS = 100;
 
     private final Mailbox<Boolean> writes = new Mailbox<>();

@@ -10,7 +10,8 @@ final class Metrics {
     static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     /**
-     * Bucket bounds are powers of two minus one: 1 µs to 17 s for times, 0 to 2^34 for the rest.
+     * Histogram buckets end at 2^n - 1. They range from 1 µs to 17 s for times, and from 0 to about
+     * 2^34 for other values.
      */
     private static final int FIRST_EXPONENT_NANOS = 10;
 

@@ -110,7 +110,7 @@ public final class Node implements Closeable {
     private final Thread clientThread;
     private boolean closed;
 
-    /** Whether this node is a member. After startup, only the event loop writes this field. */
+    /** This node's membership status. After startup, only the event loop writes this field. */
     private volatile Status.Standing standing = Status.Standing.WAITING;
 
     /**
@@ -295,7 +295,7 @@ public final class Node implements Closeable {
     }
 
     /**
-     * Returns a consistent status.
+     * Asks the event loop for the node's status.
      *
      * @throws TimeoutException if the event loop does not answer within a second
      */
@@ -467,7 +467,7 @@ public final class Node implements Closeable {
         } else if (standing == Status.Standing.VOTER || standing == Status.Standing.LEARNER) {
             standing = Status.Standing.REMOVED;
             log.warn(
-                    "removed from the cluster, whose members are "
+                    "was removed from the cluster, whose members are now "
                             + members
                             + "; you can stop this node, or add it to the cluster again");
         }

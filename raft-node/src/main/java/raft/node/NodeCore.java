@@ -35,9 +35,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The logic of a node, without threads, sockets or disks. It holds the Raft algorithm, the state
- * machine and the unanswered client requests. In each turn, this class passes all waiting inputs to
- * Raft in one step, and executes the resulting effects in order. {@link EventLoop} runs it in
- * production, and the simulator runs the same code in virtual time.
+ * machine and the unanswered client requests. It works in turns. A turn passes all waiting inputs
+ * to Raft in one step, and executes the resulting effects in order. {@link EventLoop} runs this
+ * class in production, and the simulator runs the same code in virtual time.
  *
  * <p>Because a turn takes everything at once, batches grow with the load. The writes of a turn
  * share one fsync, its entries go to each follower together, and its answers wake the client thread
@@ -194,7 +194,7 @@ public final class NodeCore {
         reportRepair();
     }
 
-    /** Returns when the next turn is due even if nothing arrives. */
+    /** Returns the time at which the next turn is due, even if no input arrives. */
     public long deadlineNanos() {
         return raft.deadlineNanos();
     }
@@ -204,7 +204,7 @@ public final class NodeCore {
         return stopped;
     }
 
-    /** Returns the requests without an answer. */
+    /** Returns the unanswered requests. */
     public Collection<ClientCall> waiting() {
         return Collections.unmodifiableCollection(pending.values());
     }
@@ -227,15 +227,15 @@ public final class NodeCore {
                 }
                 case ClientCall call -> accept(call, events);
                 case Input.LogQuery query -> query.answer().complete(view(query));
-                // A query sees the state before the events that arrived with it.
+                // Queries are answered at once, so they do not see the effects of this turn.
                 case Input.StatusQuery query -> query.answer().complete(status());
                 case Input.Stop() -> stop(events);
             }
         }
         long now = clock.nanoTime();
         if (now >= raft.deadlineNanos()) {
-            // The timeout comes last: after a pause, waiting messages from the leader must count
-            // first.
+            // The timer comes last. After a pause, waiting messages from the leader can then
+            // reset the election timeout first.
             events.add(new Event.Timer());
         }
         if (!events.isEmpty()) {

@@ -14,13 +14,14 @@ import java.util.TreeMap;
 /**
  * Remembers permanently which data directory each other node has. If a node returns with a
  * different one, it has forgotten its vote and lost the entries that it acknowledged. Other nodes
- * rely on both. So its promises (votes and acknowledgements) are rejected until it has been removed
- * from the cluster and added again.
+ * rely on that vote and those entries. So the node's promises (votes and acknowledgements) are
+ * rejected until it has been removed from the cluster and added again.
  *
  * <p>The log shows whether a node was added again: a configuration contains the index of the entry
- * that added each member. This class stores that index with the directory. If the index has grown
- * since, the member was removed and added again, and its old promises no longer count. This works
- * even if this node was down during the change, or learned of it from a snapshot.
+ * that added each member. This class stores that index with the directory. If a configuration has a
+ * higher index for the member, the member was removed and added again, and its old promises no
+ * longer count. This works even if this node was down during the change, or learned of it from a
+ * snapshot.
  *
  * <p>Thread-safe. The event loop only calls {@link #configured} and {@link #committed}, which never
  * wait for the disk.

@@ -80,7 +80,7 @@ final class PeerLink implements Peers.Link {
     private boolean stopped;
     private @Nullable SocketChannel channel;
 
-    // Used by both of the link's threads.
+    // Used by the sending thread and by the thread that reads the answers to pings.
     /** When each unanswered ping was sent, oldest first. */
     private final Queue<Long> pingNanos = new ConcurrentLinkedQueue<>();
 
@@ -205,7 +205,8 @@ final class PeerLink implements Peers.Link {
                     serve(wire, in);
                 } finally {
                     long lastedMillis = (clock.nanoTime() - connectedNanos) / 1_000_000;
-                    // After a short connection, keep increasing the pause: the peer may be closing
+                    // If the connection did not last long, keep increasing the backoff: the peer
+                    // may be closing
                     // each new connection immediately.
                     backoffMillis =
                             lastedMillis < SILENCE_MILLIS_MAX ? backoffMillis : BACKOFF_MILLIS_MIN;

@@ -33,13 +33,13 @@ import javax.net.ssl.SSLException;
 
 /**
  * Accepts the connections over which peers send to this node. A peer that connects has one second
- * to send a hello that shows that it belongs to this cluster. Until then, the peer gets only a
- * small buffer.
+ * to send a hello that shows that it belongs to this cluster. Before the hello, this node accepts
+ * no large frame from the peer.
  *
  * <p>With TLS, the peer's certificate must contain the peer's node id. If the peer is neither in
  * this node's settings nor a known member of the cluster, the certificate must also contain {@link
- * Certificates#ANY_NODE}. Such a node may be a leader that was added by an entry which this node
- * does not have yet (thesis §4.2.2). A client's certificate is never accepted.
+ * Certificates#ANY_NODE}. Unknown peers cannot all be refused: the leader may have been added by an
+ * entry that this node does not have yet (thesis §4.2.2). A client's certificate is never accepted.
  */
 final class PeerServer {
     private static final int HANDSHAKE_MILLIS_MAX = 1000;
@@ -178,7 +178,7 @@ final class PeerServer {
             throw new PeerProtocolException("it sent a goodbye instead of a hello");
         }
         String mismatch = Handshake.mismatch(peers.hello(), theirs, null);
-        // Check the certificate before using anything else from the hello.
+        // Check the certificate before peers.objection stores data from the hello.
         if (mismatch == null && !wire.isFrom(theirs.nodeId())) {
             mismatch = "its certificate does not name node " + theirs.nodeId();
         }
@@ -265,8 +265,7 @@ final class PeerServer {
             // A peer that returns with a new data directory has lost its data, so its votes and
             // acknowledgements are rejected (see PeerIdentities). Messages that it sends as leader
             // are still accepted, because the majority that elected it accepted the new directory.
-            // So this node can follow a leader before it learns that the leader was removed and
-            // added again.
+            // This node may not know yet that the peer was removed and added again.
             boolean promises = false;
             Frame frame;
             while ((frame = in.next(Frame.BODY_BYTES_MAX)) != null) {
@@ -281,8 +280,9 @@ final class PeerServer {
                 }
             }
             if (!batch.isEmpty()) {
-                // Check every batch, even one with only a leader's messages. The check also
-                // remembers the peer's directory, and a membership change can change the result.
+                // Call objection for every batch, even one with only a leader's messages. The
+                // method also records the peer's directory, and its answer can change when the
+                // membership changes.
                 String objection = peers.objection(theirs);
                 if (objection != null && promises) {
                     counters.peerRefusals.incrementAndGet();
@@ -330,9 +330,7 @@ final class PeerServer {
             wire.write(PeerCodec.encode(new Goodbye(reason)));
             wire.shutdownOutput();
             // Closing with unread bytes in the socket would reset the connection, and the peer
-            // might never read the goodbye. So read for a moment, but do not let the peer block
-            // this
-            // thread.
+            // might never read the goodbye. So read first, with limits on time and size.
             wire.setReadMillisMax(GOODBYE_MILLIS_MAX);
             wire.in().skipNBytes(GOODBYE_BYTES_MAX);
         } catch (IOException e) {

@@ -74,9 +74,7 @@ final class PeerWire implements Closeable {
         }
     }
 
-    /**
-     * Returns whether the other side's certificate contains {@code node}; always true without TLS.
-     */
+    /** Returns whether the other side's certificate names {@code node}; always true without TLS. */
     boolean isFrom(NodeId node) {
         return secured == null || Certificates.isFor(secured.getSession(), node);
     }

@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 
 /**
  * The links to other nodes. There is one link to each node in the settings, to each member and to
- * each guest. A guest is a node that is connected to this one although neither the settings nor the
- * members name it. It may be a leader that was added by an entry which this node does not have yet,
- * and it needs answers. It may also be a removed node that must learn of its removal.
+ * each guest. A guest is a connected node that is neither in the settings nor a known member.
+ * Guests need answers too. A guest may be the leader, if this node still lacks the log entry that
+ * added that leader. Or a guest may be a removed node that must learn of its removal.
  *
  * <p>Thread-safe. No method waits for a disk or a socket, except {@link #objection}.
  */
@@ -113,8 +113,9 @@ public final class Peers<L extends Peers.Link> {
     }
 
     /**
-     * Sets the newest committed members. They keep their links, because a leader that removes
-     * itself needs answers until its removal is committed.
+     * Sets the newest committed members. They keep their links even if the latest configuration
+     * removes them, because a leader that removes itself needs answers until its removal is
+     * committed.
      */
     public synchronized void committed(Configuration members) {
         committed = members;
@@ -192,11 +193,11 @@ public final class Peers<L extends Peers.Link> {
      * Returns why the other node's votes and acknowledgements must be rejected, or null if they
      * count. Remembers the data directory of a new node.
      *
-     * <p>A voter rejects a member that returns with a different data directory; see {@link
-     * PeerIdentities}. A node that is not a voter accepts every data directory, because it counts
-     * no votes or acknowledgements. Such a node may also have missed that the leader was removed
-     * and added again with a new directory. If the node rejected that leader, it could never join
-     * the cluster. A leader that removes itself counts as a voter until its removal is committed.
+     * <p>If this node is a voter, it rejects a member that returns with a different data directory;
+     * see {@link PeerIdentities}. Otherwise this node accepts every data directory, because it
+     * counts no votes or acknowledgements. It may also have missed that the leader was removed and
+     * added again with a new directory. If this node rejected that leader, it could never join the
+     * cluster. A leader that removes itself counts as a voter until its removal is committed.
      */
     public @Nullable String objection(Hello theirs) throws IOException {
         boolean votes;

@@ -33,10 +33,7 @@ enum Setting {
             "N",
             "time after which an idle client is disconnected; 0 for never",
             "" + Limits.DEFAULT.clientIdleMillis()),
-    HANDSHAKE_MS(
-            "N",
-            "time that a client has to finish the handshake",
-            "" + Limits.DEFAULT.handshakeMillis()),
+    HANDSHAKE_MS("N", "time limit for a client's handshake", "" + Limits.DEFAULT.handshakeMillis()),
     STORE_MIB(
             "N",
             "memory for keys and values; if it is full, writes that add data are refused",
@@ -58,10 +55,10 @@ enum Setting {
             "take a snapshot after every N MiB of new log entries",
             "64, or a sixteenth of the heap if that is less");
 
-    /** The form of its value. */
+    /** The placeholder for the value in {@code --help}, such as HOST:PORT. */
     final String form;
 
-    /** What it means, for {@code --help}. */
+    /** What the setting means, for {@code --help}. */
     final String help;
 
     /** The default value in words, or "" if there is no default. */
@@ -73,12 +70,12 @@ enum Setting {
         this.defaultText = defaultText;
     }
 
-    /** Its name as an environment variable. Error messages use it, too. */
+    /** The setting's name as an environment variable. Error messages use this name, too. */
     String variable() {
         return "RAFT_" + name();
     }
 
-    /** Its name as an option and in files. */
+    /** The setting's name as an option and in files. */
     String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -44,8 +44,8 @@ final class SnapshotThread implements Runnable {
     }
 
     /**
-     * Ends the thread and drops all waiting jobs. This is safe because the node has not
-     * acknowledged anything that depends on them.
+     * Tells the thread to end, and drops the jobs that it has not taken from the queue yet. This is
+     * safe because the node has not acknowledged anything that depends on those jobs.
      */
     void close() {
         queue.close(true);

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /**
  * Preallocates the next log segment while the storage thread continues to write. Because this
  * thread works ahead, it usually notices a full disk before the storage thread does. Never
- * interrupt this thread: Java would then close the file.
+ * interrupt this thread: Java would then close the segment's file.
  */
 final class SpareThread implements Runnable {
     private final Mailbox<Boolean> wishes = new Mailbox<>();

@@ -17,8 +17,8 @@ import java.util.Locale;
  * @param uptimeMillis time since the process started
  * @param durableIndex last entry of this node's log that is on stable storage
  * @param snapshot the newest snapshot on the disk, or null
- * @param repairTarget the position that the log must reach before this node votes again, because it
- *     lost entries that it had acknowledged; null if nothing is missing
+ * @param repairTarget null unless this node lost entries that it had acknowledged. In that case,
+ *     the position that its log must reach before the node votes again
  * @param space how full the store and the disk are
  * @param members the latest configuration in the log, which is the active one
  * @param committedMembers the newest configuration that is known to be committed
@@ -140,7 +140,8 @@ public record Status(
     /**
      * Replication state of a follower, as its leader knows it.
      *
-     * @param state probe, replicate, snapshot, or repair for a node that lost entries
+     * @param state probe, replicate, snapshot or repair; repair means that the follower lost
+     *     entries
      * @param inflight number of unacknowledged messages
      * @param inflightBytes size of the entries in them
      * @param sendMillis time since entries or a piece of a snapshot were last sent; -1 if never

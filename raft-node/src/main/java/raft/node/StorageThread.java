@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The thread of {@link LogWriter}. If the disk is full, it waits and acknowledges nothing. Never
- * interrupt it: Java would then close the file.
+ * The thread of {@link LogWriter}. If the disk is full, the thread waits and acknowledges nothing.
+ * Never interrupt this thread: Java would then close the open log file.
  */
 final class StorageThread implements Runnable {
     /** Pause before trying a full disk again. */
@@ -85,7 +85,7 @@ final class StorageThread implements Runnable {
 
     /**
      * Writes and syncs all {@code writes}, and reports them as durable. Returns false if the node
-     * stops while the disk is full; these writes were then never acknowledged.
+     * stops while the disk is full. The remaining writes are then never acknowledged.
      */
     private boolean write(List<Effect.Persist> writes) throws DiskFailedException {
         writer.add(writes);

@@ -14,15 +14,15 @@ final class Timings {
     final Histogram queue = new Histogram();
 
     /**
-     * From the event loop taking a write until its entry is handed to the disk and the peers. The
-     * Raft algorithm runs in this time.
+     * From the moment the event loop takes a write until its entry is handed to the disk and the
+     * peers. The Raft algorithm runs in this time.
      */
     final Histogram append = new Histogram();
 
-    /** From handing an entry to the disk until it is committed, so a majority has it on disk. */
+    /** From handing an entry to the disk until the entry is committed. */
     final Histogram quorum = new Histogram();
 
-    /** From the event loop taking a write until it is committed: append plus quorum. */
+    /** From the moment the event loop takes a write until its commit: append plus quorum. */
     final Histogram commit = new Histogram();
 
     /** From the commit until the answer is ready. This includes the state machine. */
@@ -59,14 +59,14 @@ final class Timings {
 
     List<Named> all() {
         return List.of(
-                new Named("queue", "nanos", "Time from socket to event loop.", queue),
+                new Named("queue", "nanos", "Time a request waits for the event loop.", queue),
                 new Named("append", "nanos", "Time to hand a write to disk and peers.", append),
                 new Named("quorum", "nanos", "Time that a write waits for a majority.", quorum),
-                new Named("commit", "nanos", "Time from event loop to commit.", commit),
+                new Named("commit", "nanos", "Time of append and quorum together.", commit),
                 new Named("apply", "nanos", "Time from commit to answer.", apply),
-                new Named("reply", "nanos", "Time from answer to socket.", reply),
+                new Named("reply", "nanos", "Time until a ready answer is sent.", reply),
                 new Named("read", "nanos", "Time from receiving a read to its answer.", read),
-                new Named("durable", "nanos", "Time until entries are durable here.", durable),
+                new Named("durable", "nanos", "Time that entries wait for this disk.", durable),
                 new Named("fsync", "nanos", "Time to write and fsync one batch.", fsync),
                 new Named("turn", "inputs", "Inputs taken by one turn of the loop.", turnInputs),
                 new Named("fsync", "entries", "Entries made durable by one fsync.", fsyncEntries),

@@ -158,7 +158,7 @@ final class Trace implements NodeCore.Observer {
             } catch (IOException e) {
                 // The node works without its trace.
                 broken = true;
-                log.warn("cannot write the trace file, so it ends here: " + e.getMessage());
+                log.warn("cannot write the trace file, so the file ends here: " + e.getMessage());
             }
         }
     }

@@ -16,8 +16,8 @@ import java.util.zip.CRC32C;
  * </pre>
  *
  * @param type type of the message, defined in {@link PeerCodec}
- * @param body view from position 0 to the body's end; valid until the next {@link
- *     FrameBuffer#space}
+ * @param body a view of the body in the receive buffer, starting at position 0; valid until the
+ *     next call of {@link FrameBuffer#space}
  */
 public record Frame(int type, ByteBuffer body) {
     public static final int HEADER_BYTES = 12;

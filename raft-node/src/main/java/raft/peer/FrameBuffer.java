@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
  * Collects bytes from a connection and splits them into frames. Not thread-safe.
  *
  * <p>The buffer starts at 64 KiB and grows with the bytes that have arrived, to at most twice their
- * size. A frame's announced length allocates nothing, and a length above the limit is refused at
- * once.
+ * size. The length in a frame's header is never used to allocate memory. A length above the limit
+ * is refused at once.
  */
 public final class FrameBuffer {
     private static final int START_BYTES = 64 << 10;

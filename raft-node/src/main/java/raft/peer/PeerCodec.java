@@ -17,10 +17,11 @@ import java.util.List;
  * Encodes messages and handshakes as {@link Frame}s, and decodes them. This is version 2 of the
  * protocol.
  *
- * <p>Fields are in the order of the records' components: long as 8 bytes, boolean as one byte of 0
- * or 1, text as a two-byte length and UTF-8. Entries are a four-byte count, then for each entry its
- * index, term, one byte for its kind, a four-byte length and the payload. A body with bytes left
- * over is refused. Whether a message makes sense is for the algorithm to check.
+ * <p>A message's fields are written in the order in which its record declares them. A long takes 8
+ * bytes, and a boolean is one byte, 0 or 1. A text is a two-byte length followed by UTF-8. Entries
+ * are a four-byte count, then for each entry its index, term, one byte for its kind, a four-byte
+ * length and the payload. A body with bytes left over is refused. Whether a message makes sense is
+ * for the algorithm to check.
  */
 public final class PeerCodec {
     private static final int HELLO = 1;
@@ -37,7 +38,7 @@ public final class PeerCodec {
 
     /**
      * A node sends this while it slowly receives a large frame, so that the other node does not
-     * give up.
+     * consider the connection broken.
      */
     public static final int RECEIVING = 5;
 

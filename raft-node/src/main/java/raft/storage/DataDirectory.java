@@ -140,7 +140,8 @@ public final class DataDirectory implements Closeable {
         try {
             lock = channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            throw new IOException("data directory " + folder + " is open in this process", e);
+            throw new IOException(
+                    "data directory " + folder + " is already open in this process", e);
         }
         if (lock == null) {
             throw new IOException("data directory " + folder + " is in use by another process");

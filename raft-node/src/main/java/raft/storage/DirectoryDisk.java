@@ -100,8 +100,8 @@ public final class DirectoryDisk implements Disk {
     }
 
     /**
-     * Returns the system's message for a full disk. It depends on the locale, so this provokes the
-     * error on /dev/full, a device that is always full.
+     * Returns the system's message for a full disk. The message depends on the locale, so this
+     * method provokes the error on /dev/full, a device that is always full.
      */
     private static String wordsForNoSpace() {
         try (FileChannel full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE)) {

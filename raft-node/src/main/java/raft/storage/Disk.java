@@ -42,7 +42,10 @@ public interface Disk {
     /** Makes creations, renames and deletions durable. */
     void syncDirectory() throws IOException;
 
-    /** Returns an estimate of the free bytes. Even a smaller write may find the disk full. */
+    /**
+     * Returns an estimate of the free bytes. A write may find the disk full even if the estimate
+     * says that it fits.
+     */
     default long usableBytes() {
         return Long.MAX_VALUE;
     }

@@ -19,16 +19,17 @@ import java.util.zip.CRC32C;
  *
  * <p>A broken entry at the end of the log has two possible causes: a crash interrupted its write,
  * or the entry was acknowledged and damaged later. The mark tells these cases apart: entries up to
- * the mark were durable and may have been acknowledged, so if one is missing, it was lost. Later
+ * the mark were durable and may have been acknowledged, so a broken one counts as lost data. Later
  * entries are treated as never acknowledged.
  *
- * <p>The mark is written after each sync of the log, so it never claims too much. A new term or
- * vote is synced at once. A new last entry stays in the page cache until {@link #sync}, which a
- * thread calls up to ten times a second, because a second sync for each write would halve the
- * throughput. So the mark may be slightly behind after a power loss, but not after a process crash.
+ * <p>The mark is written after each sync of the log, so it never claims too much. If the term or
+ * the vote has changed, the mark is synced at once. Otherwise it stays in the page cache, because a
+ * second sync for each write would halve the throughput. A background thread calls {@link #sync} up
+ * to ten times a second. The mark may therefore be slightly behind after a power loss, but not
+ * after a process crash.
  *
- * <p>Two slots are written in turn, each within one sector, so a torn write leaves the other slot
- * intact. The fields of a slot, with their byte offsets:
+ * <p>The file has two slots, which are written in turn. Each lies within one sector, so a torn
+ * write leaves the other slot intact. The fields of a slot, with their byte offsets:
  *
  * <pre>
  *   0  8 bytes  magic "RAFTMARK"
@@ -51,7 +52,7 @@ final class Mark implements Closeable {
     private static final long MAGIC = 0x524146544D41524BL;
 
     /**
-     * The most that a node may have promised to others: a term, a vote and log entries.
+     * The term, vote and log entries that a node has made durable. Other nodes may rely on them.
      *
      * @param end the last entry that was durable
      */
@@ -153,7 +154,8 @@ final class Mark implements Closeable {
         promised = new Promised(hardState, promised.end.max(end));
         write();
         if (decided) {
-            // Do not rely on the thread that calls sync(): its fsync may still be in progress.
+            // Sync the file directly: sync() could return while the background thread's fsync is
+            // still in progress.
             dirty = false;
             file.sync(false);
         }

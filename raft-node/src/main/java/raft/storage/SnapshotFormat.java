@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *  0 magic "RAFTSNAP"                40 long size of the whole file
- *  8 int  format version             48 int  bytes of the configuration
+ *  8 int  format version             48 int  size of the configuration
  * 12 int  CRC32C of all other bytes  52 int  zero
  * 16 long index of the last entry    56 the configuration, then the state machine's state
  * 24 long its term

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Writes, reads and deletes snapshot files (§7). A file gets its final name only when all of it is
- * durable. So if a file with a snapshot's name cannot be read, it was damaged later.
+ * Writes, reads and deletes snapshot files (Raft paper §7). A file gets its final name only when
+ * all of it is durable. So if a file with a snapshot's name cannot be read, it was damaged later.
  *
  * <p>Used by one thread, which must never be interrupted.
  */
@@ -59,9 +59,10 @@ public final class SnapshotStore {
     }
 
     /**
-     * Deletes unfinished files and all snapshots except {@code kept}.
+     * Deletes unfinished files and outdated snapshots, so that only {@code kept} remains in use.
+     * Snapshots that {@link #newest} found damaged are renamed instead.
      *
-     * @param aside prefix for the new names of damaged snapshots, which are not deleted
+     * @param aside prefix for the new names of the damaged snapshots
      */
     void clean(@Nullable Snapshot kept, String aside) throws IOException {
         disk.delete(NEW_SNAPSHOT);
@@ -112,7 +113,7 @@ public final class SnapshotStore {
         /**
          * Passes the state to {@code sink} in pieces. Every call must produce the same pieces.
          *
-         * @param sink is done with a piece when it returns, so the buffer may be reused
+         * @param sink must not keep a piece, because its buffer may be reused
          */
         void writeTo(Consumer<ByteBuffer> sink);
     }
@@ -199,7 +200,7 @@ public final class SnapshotStore {
     }
 
     /**
-     * Stores a piece of an incoming snapshot. The piece at offset 0 starts a new one.
+     * Stores a piece of an incoming snapshot. The piece at offset 0 starts a new snapshot.
      *
      * @throws DiskFullException if there is no space for the piece; the whole incoming snapshot is
      *     then deleted
@@ -284,7 +285,10 @@ public final class SnapshotStore {
         }
     }
 
-    /** Deletes a snapshot that is no longer needed. After a crash it may be there again. */
+    /**
+     * Deletes a snapshot that is no longer needed. The deletion is not synced, so a crash may undo
+     * it.
+     */
     public void delete(long index) throws DiskFailedException {
         try {
             disk.delete(SnapshotFormat.fileName(index));

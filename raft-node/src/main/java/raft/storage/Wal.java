@@ -30,13 +30,13 @@ import java.util.function.LongSupplier;
  * After a {@link DiskFailedException}, the owner must halt the process and must not retry. After a
  * {@link DiskFullException}, the owner repeats the call until there is space.
  *
- * <p>The log consists of segments. Each is preallocated with zeros and synced before it gets its
- * name, so an fsync in it changes no metadata. A batch never spans two segments. The next segment
- * (the spare) is prepared while most of the current one is still free. So if the disk fills up, the
- * log still has a reserve.
+ * <p>The log consists of segments. Each segment is filled with zeros and synced before it is used,
+ * so a later fsync does not have to write metadata. A batch never spans two segments. The next
+ * segment (the spare) is prepared while most of the current one is still free. So the node notices
+ * a full disk while the log still has room.
  *
- * <p>{@link #dropUnneeded} deletes segments whose entries a snapshot covers, oldest first. Each
- * segment's header summarises the records before it.
+ * <p>{@link #dropUnneeded} deletes segments whose entries a snapshot covers, oldest first. Recovery
+ * does not need them, because each segment's header summarises all earlier records.
  *
  * <p>Used by one thread, which must never be interrupted. Only {@link #prepareSpare} and {@link
  * #syncMark} may be called by another one. See {@link WalFormat} for the layout and {@link
@@ -92,7 +92,7 @@ public final class Wal implements Closeable {
     /** Greatest index of any entry in the current segment. */
     private long segmentLastIndex;
 
-    /** Summary of all appended records, and of those that are synced. */
+    /** Summary of all appended records. {@link #synced} summarises only the durable ones. */
     private Before appended;
 
     private Before synced;
@@ -101,8 +101,8 @@ public final class Wal implements Closeable {
     private long batchLastIndex;
 
     /**
-     * The most up-to-date end (§5.4.1) that the log has had since it was opened, including the
-     * batch. A truncation does not lower it.
+     * Term and index of the most up-to-date entry (Raft paper, §5.4.1) appended since the log was
+     * opened, even if it is not synced yet. A truncation does not lower it.
      */
     private LogEnd end = LogEnd.EMPTY;
 
@@ -123,7 +123,8 @@ public final class Wal implements Closeable {
      * missing. The damaged files are renamed, and deleted only when nothing is missing any more.
      *
      * @param segmentBytes size of new segments; a multiple of 8, at least 4096
-     * @param salts generates numbers that never repeat, even across restarts
+     * @param salts generates a salt for each segment's checksums; salts must never repeat, even
+     *     across restarts
      * @throws CorruptLogException if the node must not start: the log is damaged, and the {@link
      *     Mark}, which says how far the log was durable, is damaged or missing
      * @throws DiskFailedException if writing failed
@@ -279,10 +280,9 @@ public final class Wal implements Closeable {
             writeZeros(segment, tail.offsetBytes(), header.sizeBytes());
         }
         // If the last process ended between write and fsync, the last batch may be only in the page
-        // cache. Raft treats recovered records as durable, so sync the batch now. Write it again,
-        // too:
-        // after a failed fsync, the kernel treats its pages as clean, and another fsync alone would
-        // do nothing.
+        // cache. Raft treats recovered records as durable, so sync the batch now. Write it again
+        // first: after a failed fsync, the kernel treats the batch's pages as clean, and another
+        // fsync alone would do nothing.
         ByteBuffer lastBatch = tail.lastBatch();
         segment.write(offsetBytes - lastBatch.remaining(), lastBatch);
         segment.sync(true);
@@ -441,9 +441,9 @@ public final class Wal implements Closeable {
     }
 
     /**
-     * Returns whether an eighth of the segment is used and no next segment is prepared. If the disk
-     * has no space for one, the other seven eighths remain for commands that delete keys, and for
-     * terms and votes. Only the writing thread may call this.
+     * Returns whether it is time to call {@link #prepareSpare}: there is no spare, and an eighth of
+     * the current segment is used. If the disk turns out to be full, the other seven eighths remain
+     * for terms, votes, and commands that delete keys. Only the writing thread may call this.
      */
     public boolean spareWanted() {
         return offsetBytes > header.sizeBytes() / 8 && spare.get() == null;
@@ -520,7 +520,7 @@ public final class Wal implements Closeable {
                     new Sealed(WalFormat.segmentName(header.firstSequence()), segmentLastIndex));
         }
         // Otherwise the old segment was empty, and the new one has replaced it under the same name.
-        // If the old one were listed as sealed, the new one would be deleted later.
+        // If that name were added to 'sealed', dropUnneeded would delete the new segment.
         segmentLastIndex = 0;
         header = next;
         segment = nextSegment;

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  * segment header, 192 bytes         record, padded with zeros to a multiple of 8
- *   0 magic "RAFTWAL" 0               0 int  CRC32C of the segment's salt plus all the rest
+ *   0 magic "RAFTWAL\0"               0 int  CRC32C of the segment's salt plus all the rest
  *   8 int  format version             4 int  payload bytes, without padding
  *  12 int  CRC32C of all the rest     8 byte type: 1 hard state, 2 entry, 3 truncation, 4 start
  *  16 long first sequence number      9 byte kind of entry; in a start record, 1 if later entries stay
@@ -40,9 +40,9 @@ import java.util.zip.CRC32C;
  * another segment is not valid here. Neither is a client's value that looks like a record.
  *
  * <p>A batch is the records that one fsync covers. Each record stores its position in its batch.
- * Recovery needs this to tell an interrupted write from damage to durable data. For the same
- * reason, payloads are stored XORed with the salt: even a client's value of all zeros is not stored
- * as zeros, so only an unwritten sector is all zeros.
+ * Recovery needs this to tell an interrupted write from damage to durable data. Recovery also
+ * assumes that a sector of only zeros was never written. So payloads are XORed with the salt: even
+ * if a client writes only zeros, they are not stored as zeros.
  */
 public final class WalFormat {
     public static final int SEGMENT_HEADER_BYTES = 192;
@@ -213,8 +213,8 @@ public final class WalFormat {
     }
 
     /**
-     * XORs the payloads with their segment's salt and sets the checksums, for all records between 0
-     * and the limit.
+     * XORs the payloads with their segment's salt and sets the checksums, for all records from
+     * offset 0 to the buffer's limit.
      */
     static void seal(ByteBuffer records, long salt) {
         for (int at = 0; at < records.limit(); ) {

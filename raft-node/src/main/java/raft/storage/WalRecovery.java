@@ -20,10 +20,10 @@ import java.util.List;
  *
  * <p>The log ends before the first unreadable record. If that record is in the last segment and no
  * valid record follows, a crash may have interrupted its write. In that case only the {@link Mark},
- * a file that says how far the log was durable, can reveal a loss. If a crash cannot explain the
- * unreadable record, durable bytes are damaged ({@link #damage}). The records after the damage
- * cannot be replayed. They are only searched for votes and acknowledgements ({@link #promised}),
- * which the node needs for its repair.
+ * a file that says how far the log was durable, can reveal that durable data was lost. If a crash
+ * cannot explain the unreadable record, durable bytes are damaged ({@link #damage}). The records
+ * after the damage cannot be replayed. They are only searched for votes and acknowledgements
+ * ({@link #promised}), because other nodes may rely on those.
  *
  * <p>A crash can also explain an unreadable record that valid records follow, if they belong to the
  * same batch. The records of a batch are written together, and their sectors reach the disk in any
@@ -43,9 +43,9 @@ final class WalRecovery {
     private long baseTerm;
 
     /**
-     * The available entries start after this index. It is greater than {@link #baseIndex} if older
-     * segments were deleted, until recovery reads the {@link LogWrite.StartAfter} record that moves
-     * the base index.
+     * The available entries start after this index. If older segments were deleted, it can be
+     * greater than {@link #baseIndex} at first. A later {@link LogWrite.StartAfter} record then
+     * moves the base index forward.
      */
     private long heldFrom;
 
@@ -201,10 +201,10 @@ final class WalRecovery {
      * Returns whether the entry that the mark names was read, or lies within the snapshot. If so,
      * and the log is undamaged, nothing was lost.
      *
-     * <p>The log may still be behind the mark, because a leader can replace the marked entry with
-     * entries of an earlier term (Figure 8). The mark need not cover those entries yet: they are
-     * committed only together with an entry of the leader's own term, and that entry moves the mark
-     * forward.
+     * <p>The log may still be less up-to-date than the mark, because a leader can replace the
+     * marked entry with entries of an earlier term (Figure 8). Those entries do not move the mark.
+     * That is safe: the leader commits them only together with an entry of its own term, and that
+     * entry moves the mark.
      */
     boolean accountsForMark(@Nullable Snapshot snapshot) {
         return markedWasRead || (snapshot != null && snapshot.index() >= marked.index());
@@ -332,7 +332,7 @@ final class WalRecovery {
                     file,
                     0,
                     "segment header",
-                    "its first record, " + header.firstSequence() + ", does not match the name");
+                    "sequence number " + header.firstSequence() + " does not match the file name");
         }
         if (tail == null) {
             beginWith(header);
@@ -493,8 +493,8 @@ final class WalRecovery {
 
     /**
      * Returns whether a sector between {@code from} and the valid record at {@code to} was never
-     * written. Such a sector contains only zeros; the first one is checked from {@code from} on.
-     * Written data never has so many zeros in a row, see {@link WalFormat}.
+     * written. Such a sector contains only zeros. In the first sector, the bytes before {@code
+     * from} are ignored. Written data never has so many zeros in a row, see {@link WalFormat}.
      */
     private static boolean neverWritten(ByteBuffer bytes, int from, int to) {
         int start = from;

@@ -259,8 +259,8 @@ class ClientCodecTest {
     }
 
     /**
-     * Returns a valid frame that was truncated, extended or partly overwritten. Unlike random
-     * bytes, it passes the first checks.
+     * Encodes a valid frame and damages it at random. The result usually gets further into a
+     * decoder than random bytes do.
      */
     private static ByteBuffer mutated(Random random) {
         ByteBuffer right =

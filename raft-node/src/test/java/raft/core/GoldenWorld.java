@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The nodes that the commands of a {@link GoldenScenarioTest} transcript control. Only a command
- * delivers a message, syncs a slow disk or lets time pass. Each command returns what happened, one
- * line per event.
+ * A cluster for {@link GoldenScenarioTest}, controlled by the commands of a transcript. Only a
+ * command delivers a message, syncs a slow disk or lets time pass. Each command returns what
+ * happened, one line per event.
  */
 final class GoldenWorld {
     private static final int DELIVERIES_MAX = 5_000;
@@ -110,7 +110,11 @@ final class GoldenWorld {
 
     // ---- Commands ----
 
-    /** nodes n1 n2 n3 [learner=n4] [append-bytes=1] [snapshot-bytes=200] [chunk=10] [lease=10] */
+    /**
+     * nodes n1 n2 n3 [learner=n4] [append-bytes=1] [snapshot-bytes=200] [chunk=10] [lease=10]:
+     * starts a cluster. {@code chunk} is the size of a snapshot chunk in bytes. {@code lease}
+     * enables leases that tolerate this clock drift, in percent.
+     */
     private void nodes(List<String> args) {
         List<Configuration.Member> members = new ArrayList<>();
         for (String arg : args) {
@@ -139,8 +143,9 @@ final class GoldenWorld {
     }
 
     /**
-     * start n1 [term=8] [log=1,1,2] [waiting]: starts a node from its disk, or with entries of the
-     * given terms. A waiting node knows no members until it is added.
+     * start n1 [term=8] [log=1,1,2] [waiting]: starts a node from its disk. {@code log} first
+     * replaces the log with entries of these terms. With {@code waiting}, the node knows no members
+     * until it is added to the cluster.
      */
     private void start(List<String> args) {
         Peer peer = peers.computeIfAbsent(new NodeId(args.getFirst()), Peer::new);
@@ -335,8 +340,9 @@ final class GoldenWorld {
     }
 
     /**
-     * expect n1 role=leader term=2 commit=3 log=1,1,2 …: fails if a value differs. It also fails
-     * with {@code -Dgolden.rewrite=true}, so rewriting a transcript cannot hide the difference.
+     * expect n1 role=leader term=2 commit=3 log=1,1,2 …: fails if a value differs. The check stays
+     * active under {@code -Dgolden.rewrite=true}, so rewriting a transcript cannot hide the
+     * difference.
      */
     private void expect(List<String> args) {
         Peer peer = peer(args.getFirst());

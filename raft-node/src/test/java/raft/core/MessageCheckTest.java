@@ -171,8 +171,8 @@ final class MessageCheckTest {
     }
 
     /**
-     * A configuration may differ from the previous one by only one voter. A configuration that the
-     * same message overwrites does not count as the previous one.
+     * A configuration may differ from the previous one by only one voter. If a message overwrites a
+     * configuration, the overwritten one does not count as the previous one.
      */
     @Test
     void membersAreComparedWithThoseBeforeTheFirstNewEntry() {

@@ -126,7 +126,7 @@ final class MessageFuzzTest {
             return new Snapshot(chunk.index(), chunk.term(), 25, membersIndex, members());
         }
 
-        // ---- Random content, most of it close to what the node knows ----
+        // ---- Random content; most terms and indexes are close to the node's own ----
 
         private long near(long value) {
             return switch (random.nextInt(24)) {

@@ -96,7 +96,7 @@ final class MitLabTest {
                 });
         long index = cluster.committedEntries().getLast().index();
         cluster.await(
-                command + " to be applied by " + applied,
+                command + " to be applied by " + applied + " nodes",
                 () ->
                         cluster.nodes.values().stream()
                                         .filter(node -> node.raft != null)
@@ -290,7 +290,7 @@ final class MitLabTest {
             for (int i = 0; i < 5; i++) {
                 ids.add(cluster.propose(leader, "" + i));
             }
-            cluster.await("all", () -> cluster.confirmed.containsAll(ids));
+            cluster.await("all commands to be confirmed", () -> cluster.confirmed.containsAll(ids));
             assertThat(commandCount(cluster)).isEqualTo(5);
         }
 
@@ -357,21 +357,25 @@ final class MitLabTest {
         void rpcCountsAreNotTooHigh() {
             TestCluster cluster = cluster(3);
             cluster.awaitSettledLeader();
-            assertThat(cluster.messageCount).as("to elect the first leader").isLessThan(50);
+            assertThat(cluster.messageCount)
+                    .as("messages to elect the first leader")
+                    .isLessThan(50);
             NodeId leader = leader(cluster);
             long before = cluster.messageCount;
             List<Long> ids = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
                 ids.add(cluster.propose(leader, "" + i));
             }
-            cluster.await("all", () -> cluster.confirmed.containsAll(ids));
+            cluster.await("all commands to be confirmed", () -> cluster.confirmed.containsAll(ids));
             assertThat(cluster.messageCount - before)
-                    .as("to agree on ten commands")
+                    .as("messages to agree on ten commands")
                     .isLessThanOrEqualTo((10 + 1 + 3) * 3);
             cluster.run(1_000);
             before = cluster.messageCount;
             cluster.run(1_000);
-            assertThat(cluster.messageCount - before).as("in an idle second").isLessThan(60);
+            assertThat(cluster.messageCount - before)
+                    .as("messages in an idle second")
+                    .isLessThan(60);
         }
     }
 

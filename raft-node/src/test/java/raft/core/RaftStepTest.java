@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One node, step by step, ordered by the sections of the paper. If the order of effects matters, a
- * test compares the whole list.
+ * Tests one node step by step. The tests are grouped by the sections of the Raft paper and thesis.
+ * If the order of effects matters, a test compares the whole list.
  */
 final class RaftStepTest {
     private static final NodeId N1 = new NodeId("n1");
@@ -393,9 +393,10 @@ final class RaftStepTest {
         }
 
         /**
-         * N1 led term 1 for many rounds and leads term 2 now. N3 receives a delayed heartbeat of
-         * term 1 and answers in term 2. If the answer contained the old round, it would confirm all
-         * reads of term 2. Found by a simulated run (seed 278).
+         * N1 sent many rounds of heartbeats in term 1 and now leads term 2. N3 receives a delayed
+         * heartbeat of term 1 and answers in term 2. If the answer repeated that heartbeat's high
+         * round number, it would wrongly confirm reads of term 2. A simulated run found this bug
+         * (seed 278).
          */
         @Test
         void answerToAHeartbeatOfAnEarlierTermConfirmsNothing() {

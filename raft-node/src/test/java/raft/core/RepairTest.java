@@ -124,8 +124,9 @@ final class RepairTest {
     }
 
     /**
-     * RepairNeeded must name an entry before the conflicting one. Otherwise a leader that has
-     * compacted the earlier entries would repeat the same AppendEntries forever.
+     * The node's entry 6 conflicts with the leader's, so RepairNeeded must name an earlier entry.
+     * Otherwise a leader that has compacted its log up to entry 6 would repeat the same
+     * AppendEntries forever.
      */
     @Test
     void aDamagedNodeAsksForRepairFromBeforeAConflictingEntry() {

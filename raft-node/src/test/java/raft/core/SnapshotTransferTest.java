@@ -26,7 +26,7 @@ final class SnapshotTransferTest {
     private NodeId leader = new NodeId("none");
     private NodeId behind = leader;
 
-    /** Cuts off one follower until the leader's log no longer holds the entries that it needs. */
+    /** Cuts off one follower until the leader has compacted entries that this follower needs. */
     @BeforeEach
     void leaveOneBehind() {
         leader = cluster.awaitSettledLeader();
@@ -103,10 +103,7 @@ final class SnapshotTransferTest {
         assertThat(unruly.node(away).raft().appliedIndex()).isGreaterThan(60);
     }
 
-    /**
-     * A transfer that starts again with each newer snapshot might never end. Thesis §5.1 does not
-     * say which snapshot to send.
-     */
+    /** A transfer that starts again with each newer snapshot might never end. */
     @Test
     void newerSnapshotDoesNotRestartTheTransfer() {
         heal();

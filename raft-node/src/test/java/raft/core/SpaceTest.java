@@ -180,7 +180,7 @@ final class SpaceTest {
         heartbeat(true, false);
         step(new Event.DiskFull(true));
         heartbeat(true, false);
-        assertThat(raft.role()).as("too few have space").isEqualTo(RoleName.LEADER);
+        assertThat(raft.role()).as("too few nodes have space").isEqualTo(RoleName.LEADER);
         heartbeat(false, false);
         List<Effect> effects = timeout();
         assertThat(raft.role()).isEqualTo(RoleName.FOLLOWER);
@@ -211,7 +211,8 @@ final class SpaceTest {
     }
 
     /**
-     * Without a bound, entries that arrive faster than snapshots are written would fill the memory.
+     * Entries may arrive faster than snapshots can remove them. Without a bound, the log would fill
+     * the memory.
      */
     @Test
     void theLogDoesNotGrowWithoutBoundWhileASnapshotIsWritten() {

@@ -83,7 +83,7 @@ final class TestCluster {
         }
     }
 
-    /** Starts a node that waits to be added. */
+    /** Starts a node that is not yet a member of the cluster. */
     void addOutsider(NodeId id) {
         add(id, List.of());
     }
@@ -161,7 +161,10 @@ final class TestCluster {
             }
         }
 
-        /** Returns whether entries are missing; the node may be up or down. */
+        /**
+         * Returns whether the node has yet to recover from {@link #damageLog}. Also works while the
+         * node is down.
+         */
         boolean isDamaged() {
             return raft != null
                     ? raft.repairTarget() != null
@@ -242,7 +245,7 @@ final class TestCluster {
                 case Effect.Restore(Snapshot snapshot) -> restored.add(snapshot.index());
                 case Effect.DeleteSnapshot(long index) -> {
                     if (files.remove(index) == null) {
-                        throw new AssertionError("deletes snapshot " + index + " twice");
+                        throw new AssertionError("snapshot " + index + " is deleted twice");
                     }
                 }
                 case Effect.Configured ignored -> {}
@@ -319,7 +322,7 @@ final class TestCluster {
                 incomingBytes = 0;
             }
             if (chunk.offsetBytes() != incomingBytes) {
-                throw new AssertionError("a gap before " + chunk);
+                throw new AssertionError("bytes are missing before " + chunk);
             }
             incomingBytes += chunk.data().sizeBytes();
             if (chunk.last()) {
@@ -475,7 +478,7 @@ final class TestCluster {
     void await(String what, BooleanSupplier condition) {
         long end = nowNanos + 60_000 * MILLI;
         if (!runUntil(end, condition)) {
-            throw new AssertionError("not within a simulated minute: " + what);
+            throw new AssertionError("gave up after a simulated minute, waiting for: " + what);
         }
     }
 

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Lists, counters, sets, queues, locks, versions, listings. */
+/** Tests lists, counters, sets, queues, locks, the versions of keys, and the listing of keys. */
 class KindsTest {
     private static final Bytes K = bytes("k");
     private final StoreFixture on = new StoreFixture();
@@ -141,8 +141,8 @@ class KindsTest {
                 }
                 on.result(new Request.Delete(K));
             }
-            // Plain: put, cas and put-if-version. Queue: enqueue and dequeue. Lock: acquire and
-            // release.
+            // A plain value allows put, cas and put-if-version. A queue allows enqueue and dequeue.
+            // A lock allows acquire and release.
             assertThat(allowed).as(kinds.get(i)).isEqualTo(List.of(3, 1, 1, 1, 2, 2).get(i));
         }
         on.result(new Request.Increment(K, 1));
@@ -161,7 +161,7 @@ class KindsTest {
             assertThat(on.result(add.apply(half))).isEqualTo(number(1));
             assertThat(on.result(add.apply(half))).isEqualTo(number(2));
             assertThat(on.rejection(Refusal.TOO_LARGE, add.apply(least)))
-                    .endsWith("which would have more than 1048576 bytes.");
+                    .endsWith("which would grow to more than 1048576 bytes.");
             on.result(new Request.Delete(K));
         }
         assertThat(on.result(new Request.AddToSet(K, half))).isEqualTo(number(1));

@@ -159,7 +159,7 @@ class SessionsTest {
         assertThat(on.result(new Request.Session.KeepAlive(first))).isEqualTo(DONE);
     }
 
-    /** Dequeues until the session refuses more. Returns how many answers it stores then. */
+    /** Dequeues until a request is refused. Returns how many answers the session has stored. */
     private int fill(long session, Bytes large) {
         int kept = 0;
         while (true) {

@@ -139,7 +139,7 @@ final class ClusterTest {
         assertThat(cluster.status("n1").keyCount()).isEqualTo(50);
         assertThat(cluster.log()).contains("this node votes again");
 
-        // Without the file "mark", the node cannot know what it had promised.
+        // Without the file "mark", the node cannot know which entries it had acknowledged.
         cluster.kill("n1");
         Files.delete(data.resolve("wal-00000000000000000001.log"));
         Files.delete(data.resolve("mark"));
@@ -227,8 +227,8 @@ final class ClusterTest {
         cluster.awaitConvergence();
         try (RawClient raw = RawClient.connect(cluster.node("n1").clientAddress())) {
             raw.greet();
-            // Build the frame by hand, because our client refuses to: id, put, key "k" and a value
-            // that is one byte too long.
+            // Our client refuses to send such a frame, so build it by hand. It has an id, the type
+            // put, the key "k" and a value that is one byte too long.
             int valueBytes = (1 << 20) + 1;
             ByteBuffer frame = ByteBuffer.allocate(4 + 8 + 2 + 2 + 1 + 4 + valueBytes);
             frame.putInt(frame.capacity() - 4).putLong(7).put((byte) 2).put((byte) 0);
@@ -373,8 +373,8 @@ final class ClusterTest {
     }
 
     /**
-     * While a peer sends a large frame, its pings cannot get through. The node must still answer,
-     * or the peer would reconnect.
+     * While a peer sends a large frame, its pings cannot get through. The node must still show that
+     * it is alive, or the peer would reconnect.
      */
     @Test
     void aPeerHearsThatItsLargeFrameIsStillArriving() throws Exception {
@@ -423,7 +423,7 @@ final class ClusterTest {
         cluster.awaitLeader();
         assertThatThrownBy(() -> cluster.startAnother("n1"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("is open in this process");
+                .hasMessageContaining("is already open in this process");
     }
 
     @Test

@@ -146,7 +146,8 @@ final class HostileClientsTest {
     }
 
     /**
-     * Returns random bytes, or a hello and requests that may be truncated and have flipped bits.
+     * Returns either random bytes or a hello followed by requests. The latter may be cut short and
+     * may have flipped bits.
      */
     private static byte[] bytes(SplittableRandom random) {
         if (random.nextInt(3) == 0) {

@@ -98,7 +98,7 @@ final class MembershipTest {
         assertThat(cluster.status(removed).standing()).isEqualTo(Status.Standing.VOTER);
         assertThat(admin(new Admin.Remove(removed))).isEqualTo(new Result.Done());
         awaitRemoved(removed);
-        assertThat(cluster.log()).contains("WARN  " + removed + " removed from the cluster");
+        assertThat(cluster.log()).contains("WARN  " + removed + " was removed from the cluster");
         assertThat(cluster.http(removed, "/status")).contains("\"standing\":\"removed\"");
         put(10, 20);
         assertThat(admin(new Admin.AddLearner(removed, cluster.address(removed))))
@@ -130,8 +130,8 @@ final class MembershipTest {
 
     /**
      * While node A is down, node B is removed and added again with an empty disk. Then B becomes
-     * the leader. When A returns, it must follow B, because only the leader can tell A that B was
-     * replaced.
+     * the leader. When A returns, it must follow B even though B's data directory is new. Only the
+     * leader can tell A that B was added again.
      */
     @Test
     void aNodeThatWasAwayFollowsALeaderThatWasReplacedMeanwhile() throws Exception {

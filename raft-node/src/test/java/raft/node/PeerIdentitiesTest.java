@@ -74,8 +74,9 @@ final class PeerIdentitiesTest {
     }
 
     /**
-     * A leader with a new data directory may have been added again while this node was away. This
-     * node can learn that only from the leader's log, so it must answer the leader.
+     * While a follower is down, another node may get a new data directory, rejoin the cluster and
+     * become the leader. The follower learns about that only from the leader's log, so it must
+     * answer the leader.
      */
     @Test
     void answersToALeaderMayGoToAnyDataDirectory() {

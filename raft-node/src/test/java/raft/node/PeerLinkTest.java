@@ -110,7 +110,9 @@ final class PeerLinkTest {
         }
     }
 
-    /** On a slow network, the pings wait behind a large message. */
+    /**
+     * On a slow network, pings wait behind a large message, so even a live peer cannot answer them.
+     */
     @Test
     void aPeerThatSaysThatItIsReceivingIsNotGivenUp() throws Exception {
         try (Peer peer = new Peer(listener.accept())) {

@@ -16,7 +16,7 @@ import raft.client.Result;
 
 import java.nio.file.Path;
 
-/** Tests stale and lease reads, and that only stale reads may return an old value. */
+/** Tests stale reads and lease reads. Only a stale read may return an old value. */
 final class ReadsTest {
     private static final int CALL_MILLIS = 30_000;
     private static final Bytes X = Bytes.ofText("x");
@@ -35,8 +35,8 @@ final class ReadsTest {
     }
 
     /**
-     * The follower restarts at another address, so the others cannot reach it. It only knows the
-     * state in its snapshot, while the others continue.
+     * The follower restarts at another address, so the others cannot reach it. Its store has only
+     * the old value from its snapshot, while the others have a newer value.
      */
     @Test
     void anIsolatedFollowerServesOnlyStaleReadsAndReportsTheirIndex() throws Exception {

@@ -37,9 +37,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Tests the recovery after a majority was lost for good, and that the old nodes cannot interfere.
- */
+/** Tests the command that recovers a cluster after a majority of its nodes was lost for good. */
 @Tag("cluster")
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(120)

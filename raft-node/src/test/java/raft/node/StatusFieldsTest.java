@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 @Timeout(60)
 final class StatusFieldsTest {
     /**
-     * Paths of fields that do not depend on the node's role. A dot leads into an object, "[]" into
-     * any element of an array.
+     * Paths of fields that do not depend on the node's role. "a.b" is the field b of the object a,
+     * and "a[]" is any element of the array a.
      */
     private static final List<String> EVERYWHERE =
             List.of(

@@ -10,7 +10,7 @@ import raft.core.LogEnd;
 import java.util.List;
 
 final class StatusTest {
-    /** Compares the whole document, because other programs read it. */
+    /** Compares the whole JSON document of a status, because other programs read it. */
     @Test
     void theDocumentIsOneJsonObject() {
         Status status =

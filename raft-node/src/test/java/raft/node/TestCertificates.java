@@ -60,7 +60,7 @@ final class TestCertificates {
         return issue(file, days, text(0x82, dnsName));
     }
 
-    /** Creates a node's certificate, which also contains {@link Certificates#ANY_NODE}. */
+    /** Creates a certificate for two DNS names: the node's id and {@link Certificates#ANY_NODE}. */
     NodeConfig.Tls issueToNode(String id) throws IOException, GeneralSecurityException {
         return issue(id, 1, text(0x82, id), text(0x82, Certificates.ANY_NODE.name()));
     }

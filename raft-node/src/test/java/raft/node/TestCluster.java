@@ -35,7 +35,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
-/** A cluster on the loopback interface, whose nodes tests can start, kill and query. */
+/** A cluster on the loopback interface. Tests can start, kill and query its nodes. */
 final class TestCluster implements AutoCloseable {
     private static int nextPort = 10_000 + (int) (ProcessHandle.current().pid() % 40) * 500;
 
@@ -166,8 +166,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Opens a port below the ephemeral range, so that no client takes it while its node is stopped.
-     * The first port depends on the process id, so test JVMs rarely collide.
+     * Opens a port below the ephemeral range, so that no outgoing connection takes a stopped node's
+     * port. The first port depends on the process id, so test JVMs rarely collide.
      */
     static synchronized ServerSocket freePort() throws IOException {
         while (true) {

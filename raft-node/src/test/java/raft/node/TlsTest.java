@@ -192,10 +192,7 @@ final class TlsTest {
         assertThat(cluster.status("n1").leader()).isNull();
     }
 
-    /**
-     * The certificate is trusted and belongs to a member, but not to the one that the node claims
-     * to be.
-     */
+    /** The node claims to be n2. Its certificate is trusted, but names n3. */
     @Test
     void aNodeWithTheCertificateOfAnotherIsRefused() throws Exception {
         NodeConfig.Tls n1 = authority.issue("n1", "n1", 1);
@@ -239,7 +236,8 @@ final class TlsTest {
     }
 
     private String peerRefusal(NodeConfig.Tls tls, String id) throws Exception {
-        // Load the certificates first, because a node waits only a second for each part of a
+        // Load the certificates before connecting, because a node waits only a second for each part
+        // of a
         // handshake.
         Certificates certificates = Certificates.unchecked(tls);
         try (Socket raw = peerSocket()) {

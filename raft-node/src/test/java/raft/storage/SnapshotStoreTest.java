@@ -65,8 +65,8 @@ final class SnapshotStoreTest {
     @Test
     void entryThatASnapshotOfAnEarlierTermReplacedIsNotLost() throws Exception {
         Wal.Opened opened = open(disk);
-        // The two entries are too large to share a segment, so the segment with the replaced
-        // entry can be deleted.
+        // The snapshot replaces entry 1. Entries 1 and 6 are too large to share a segment, so
+        // the segment with entry 1 can be deleted.
         opened.wal().append(List.of(hardState(3, "n2"), append(entry(1, 3, 3000))));
         opened.wal().sync();
         save(opened, 5, 2);

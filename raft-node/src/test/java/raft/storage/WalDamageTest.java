@@ -93,8 +93,8 @@ final class WalDamageTest {
         } else if (hit >= 0) {
             assertIsRepaired(damaged, records.subList(0, hit));
         } else if (file.equals(FIRST)) {
-            // The damage is in the unused part after the last record. Such a byte should be zero,
-            // so recovery trusts nothing after it and drops the second segment.
+            // The flipped byte is in the unused end of the first segment, which should be all
+            // zeros. Recovery trusts nothing after that byte, so it drops the second segment.
             assertIsRepaired(damaged, records.subList(0, 3));
         } else {
             assertGoesOn(damaged, records);
@@ -208,8 +208,9 @@ final class WalDamageTest {
 
     @Test
     void bytesAfterATornTailNeverComeBack() throws Exception {
-        // Entry 1 has lost a sector, but entries 2 and 3 of the same batch reached the disk. The
-        // new entry 1 has the same size, so the old entries 2 and 3 would follow it directly.
+        // Entry 1 has lost a sector, but entries 2 and 3 of the same batch reached the disk. After
+        // recovery, the test writes a new entry 1 of the same size. If recovery had left the old
+        // entries 2 and 3 on the disk, they would directly follow the new entry.
         MemoryDisk torn = new MemoryDisk();
         Wal wal = open(torn).wal();
         wal.append(List.of(hardState(1, "n1")));
@@ -232,8 +233,9 @@ final class WalDamageTest {
 
     @Test
     void aDamagedRecordBeforeAnotherBatchIsNoticedEvenIfItLooksUnwritten() throws Exception {
-        // The first record of the second segment is overwritten with zeros. The file "mark" is
-        // outdated, as after a power loss. So only the later records show that something was lost.
+        // The first record of the second segment is overwritten with zeros. The mark, which says
+        // how far the log was durable, is outdated, as after a power loss. So only the later
+        // records show that something was lost.
         MemoryDisk damaged = disk.copy();
         damaged.files.put(Mark.FILE, bytes(new MarkedAtStart().disk, Mark.FILE));
         Place place = places.get(3);
@@ -264,7 +266,8 @@ final class WalDamageTest {
         byte[] segment = bytes(recycled, FIRST);
         int end = WalFormat.SEGMENT_HEADER_BYTES + 48;
         byte[] stale = bytes(disk, FIRST);
-        // Keep the alignment, so that the record with the next sequence number follows directly.
+        // Copy to the same offset, so that the first stale record has the sequence number that
+        // recovery expects next.
         System.arraycopy(stale, end, segment, end, segment.length - end);
         assertGoesOn(recycled, List.of(hardState(1, "n1")));
     }

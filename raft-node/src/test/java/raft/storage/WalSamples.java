@@ -46,7 +46,7 @@ final class WalSamples {
         return meaning(writes, null);
     }
 
-    /** Returns what must be recovered after these writes, together with a snapshot. */
+    /** Returns what must be recovered from these writes and this snapshot. */
     static Recovered meaning(List<LogWrite> writes, @Nullable Snapshot snapshot) {
         long base = 0;
         long baseTerm = 0;
@@ -69,8 +69,7 @@ final class WalSamples {
     }
 
     /**
-     * Splits the writes into one per record, so that a prefix of the list matches a prefix of the
-     * records.
+     * Splits each append into appends of one entry, so that each write becomes exactly one record.
      */
     static List<LogWrite> singles(List<LogWrite> writes) {
         List<LogWrite> singles = new ArrayList<>();

@@ -312,7 +312,7 @@ final class WalTest {
         try (DataDirectory data = DataDirectory.open(folder, "lab", "n1")) {
             assertThat(data.disk().list()).containsExactly("identity", "lock");
             assertThatThrownBy(() -> DataDirectory.open(folder, "lab", "n1"))
-                    .hasMessageContaining("is open in this process");
+                    .hasMessageContaining("is already open in this process");
         }
         assertThatThrownBy(() -> DataDirectory.open(folder, "lab", "n2"))
                 .hasMessageEndingWith(

@@ -23,7 +23,7 @@ final class HelpVerb implements Callable<Integer> {
             """
             CLUSTER                                  FAULTS
              up, attach     start or join a cluster   partition SIDES  cut the network
-             down           stop it                   packets loss 10% or delay, reorder, …
+             down           stop it                   packets KIND     loss, delay, reorder
              status         one row per node          kill, stop NODE  SIGKILL, SIGTERM
              watch          live full-screen view     pause NODE       freeze the process
              log [NODE]     Raft logs side by side    start NODE       bring it back
@@ -34,10 +34,10 @@ final class HelpVerb implements Callable<Integer> {
              elect NODE     start an election        TIME TRAVEL (simulated clusters)
              snapshot NODE  compact its log           load RUN         open a recorded run
             DATA                                      step, back       move by one event
-             get put cas delete  single values        goto TARGET      violation/event/time
+             get put cas delete  single values        goto TARGET      jump to event or time
              append incr add     list, counter, set   pending          what can happen next
              enqueue dequeue     queue                deliver, drop, dup or delay a message
-             acquire release     lock                 branch, save     name moment; save run
+             acquire release     lock                 branch, save     bookmark; save a run
              workload NAME       background clients  SHELL
             EXPLAIN                                   tour [NAME]      guided tours
              why [WHAT]     a violation or a state    wait, speed      wait; set sim speed
@@ -67,8 +67,8 @@ final class HelpVerb implements Callable<Integer> {
                                     + " continues.");
             case "exit" ->
                     out.println(
-                            "exit, or Ctrl-D, leaves the shell and stops the cluster that it"
-                                    + " started.");
+                            "exit, or Ctrl-D, leaves the shell. A cluster that the shell started"
+                                    + " stops too.");
             default -> HelpTopics.command(spec, words, "verb", "'help' lists all verbs").usage(out);
         }
         return 0;

@@ -199,12 +199,12 @@ public final class Main implements Runnable {
         enterMixins(commandLine, session);
         commandLine.setHelpFactory(HelpText::new);
         commandLine.setHelpSectionKeys(HelpText.SECTIONS);
-        // Outside the interactive shell, keep error messages on one line, for scripts that read
-        // them.
+        // Wrap error messages only for people. A script expects each message on one line.
+        boolean terminal = Boolean.getBoolean("raft.terminal.err");
         return withRules(
                 commandLine,
                 session::columns,
-                () -> session.isInteractive() ? session.columns() : Integer.MAX_VALUE);
+                () -> terminal || session.isInteractive() ? session.columns() : Integer.MAX_VALUE);
     }
 
     private static void complain(CommandLine failing, String sentence, IntSupplier columns) {

@@ -22,7 +22,7 @@ import java.util.Map;
 
 /**
  * {@code ./raft dev bench shell}: measures how long the user waits for the first output of each
- * command, and for the status of five nodes if two of them hang.
+ * command. It also measures {@code status} while two of the five nodes are paused.
  */
 @Command(
         name = "shell",
@@ -110,7 +110,7 @@ final class ShellBench extends Verb {
             }
             int paused = typed(session, "pause n4; pause n5", new FirstWord());
             assert paused >= 0;
-            measure(session, "status", table, figures, "status, two hang");
+            measure(session, "status", table, figures, "status, 2 paused");
         } finally {
             FileTools.deleteTree(folder);
         }

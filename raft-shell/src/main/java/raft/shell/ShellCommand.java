@@ -26,7 +26,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 
-/** {@code ./raft shell}: opens the prompt on a terminal, otherwise runs a script. */
+/** {@code ./raft shell}: opens the prompt, or runs a script. */
 @Command(
         name = "shell",
         description = "Drive and break a cluster by hand, or run a script.",

@@ -208,7 +208,7 @@ final class Suggestions {
                     .toList();
         }
         List<String> near = of(spec, word);
-        // The word may be a top-level command, as in "sim status".
+        // The user may have typed "sim status" for the top-level command "status".
         return near.isEmpty()
                         && !command.getSubcommands().isEmpty()
                         && !isRoot

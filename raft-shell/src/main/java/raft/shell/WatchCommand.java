@@ -36,7 +36,7 @@ import java.util.List;
             "",
             "Examples:",
             "  ./raft watch              the only cluster that is running in Docker",
-            "  ./raft watch latest       play the newest simulated run",
+            "  ./raft watch latest       play the newest run, if it was simulated",
             "  ./raft watch 42           play the simulated run of seed 42"
         })
 final class WatchCommand extends Verb {
@@ -76,7 +76,8 @@ final class WatchCommand extends Verb {
             return watch(terminal, session());
         }
         String cluster = what == null ? onlyCluster() : runningCluster(what);
-        // A separate session keeps the shell's cluster and the latest run unchanged.
+        // Use a temporary session, so that 'attach' and 'load' replace neither the shell's cluster
+        // nor the latest run.
         Path folder = Files.createTempDirectory("raft-watch");
         try (Session own = new Session(folder, line -> {})) {
             own.setColour(session().isColour());
@@ -136,7 +137,7 @@ final class WatchCommand extends Verb {
             throw new UsageException(
                     running.isEmpty()
                             ? "no cluster is running in Docker; 'watch latest' plays the newest"
-                                    + " simulated run"
+                                    + " run, if it was simulated"
                             : "several clusters are running; name one of "
                                     + String.join(", ", running));
         }

@@ -82,7 +82,7 @@ public final class WhyCommand implements Callable<Integer> {
             names = "--model",
             paramLabel = "MODEL",
             completionCandidates = Candidates.ModelNames.class,
-            description = "check against this model (default: as recorded)")
+            description = "check against this model (default: the history's own)")
     private @Nullable String model;
 
     @Option(

@@ -1,5 +1,5 @@
 /**
- * Commands, each defined once for the command line and the prompt.
+ * The lab's commands. The command line and the shell's prompt use the same definitions.
  *
  * <p>Must not depend on the Docker client library or on Raft's internals.
  */

@@ -33,8 +33,8 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 /**
- * Drives the system's Chromium without a window, through its own driver. Downloads nothing. Records
- * all requests of a page and all messages of its console.
+ * Drives the system's Chromium without a window, through the installed chromedriver. Downloads
+ * nothing. Records all requests of a page and all messages of its console.
  */
 final class Browser implements AutoCloseable {
     private static final Logger DRIVER_LOG = Logger.getLogger("org.openqa.selenium");
@@ -242,7 +242,7 @@ final class Browser implements AutoCloseable {
         return urls;
     }
 
-    /** Returns the console's errors and warnings since the last call. */
+    /** Returns the console's messages since the last call. */
     List<String> complaints() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .map(LogEntry::getMessage)

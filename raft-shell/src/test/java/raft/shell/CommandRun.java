@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Runs {@code ./raft} in its own process and saves its runs in the test's folder. */
+/** Runs {@code ./raft} in a separate process. The results go into the test's folder. */
 final class CommandRun {
     static final Path HOME = Path.of("..").toAbsolutePath().normalize();
     private static final long PATIENCE_MINUTES = 3;
@@ -74,7 +74,7 @@ final class CommandRun {
         assertThat(ended.status()).as("%s%n%s", ended.err(), ended.out()).isEqualTo(status);
         JsonNode results = JsonMapper.shared().readTree(ended.out());
         assertThat(containers(Path.of(results.get("run").asString()))).as("left behind").isEmpty();
-        // The log shows how close each run came to "not enough evidence".
+        // This output shows how close the run came to "not enough evidence".
         System.out.println(options + ": " + results.get("gates").findValuesAsString("words"));
         return results;
     }

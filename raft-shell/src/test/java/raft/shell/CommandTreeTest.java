@@ -115,7 +115,10 @@ final class CommandTreeTest {
         assertThat(help.lines()).allMatch(line -> line.length() <= 100);
     }
 
-    /** Each argument must have completions, list its values in its label, or be free text. */
+    /**
+     * Each argument must have completions, list its values in its label, or be a number or free
+     * text.
+     */
     @ParameterizedTest
     @MethodSource("commands")
     void argumentsComplete(String path) {
@@ -190,7 +193,7 @@ final class CommandTreeTest {
             Path run = session.cluster().folder();
             assertThat(named(completions, "check")).contains(folder.relativize(run).toString());
             assertThat(named(completions, "history", "show"))
-                    .as("as 'history list' names it")
+                    .as("the run's name, as 'history list' shows it")
                     .contains(folder.relativize(run).toString());
             assertThat(named(completions, "history", "list", "--verdict"))
                     .contains("insufficient-evidence", "unfinished");

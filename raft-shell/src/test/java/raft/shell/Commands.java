@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs commands as a user types them, with the recorded runs in the test's folder. */
+/** Runs commands as a user types them. The commands save and look up runs in {@code root}. */
 record Commands(Path root) {
     /** The exit status and output of a command. */
     record Ended(int status, String out, String err) {}

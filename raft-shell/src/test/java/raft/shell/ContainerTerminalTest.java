@@ -19,7 +19,8 @@ final class ContainerTerminalTest {
     private static final Pattern PROMPT = Pattern.compile("(n\\d) t(\\d+)>.*");
 
     /**
-     * Matches "answers again as" too, because the shell may miss the election on a busy machine.
+     * On a busy machine, the shell may miss the election. It then announces the new leader with
+     * "answers again as".
      */
     private static final Pattern LEADER =
             Pattern.compile("(n\\d) (?:became|answers again as) leader in term (\\d+)");
@@ -75,7 +76,7 @@ final class ContainerTerminalTest {
                     "the line being typed, after a prompt with the new leader");
             terminal.press("Tab");
             terminal.press("Enter");
-            // The isolated node still reports itself as leader, unless it has stepped down.
+            // The status says that the nodes disagree about the leader, or that not all know it.
             terminal.await(" the leader: ");
 
             terminal.line("heal");

@@ -84,7 +84,7 @@ final class CoverageKeptTest {
         return JsonMapper.shared().readTree(Files.readAllBytes(coverageFile()));
     }
 
-    /** Returns the only coverage file. The search does not follow the link "latest". */
+    /** Returns the only coverage file. {@code Files.walk} does not follow the link "latest". */
     private Path coverageFile() throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
             List<Path> found =

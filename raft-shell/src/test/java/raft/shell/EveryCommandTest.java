@@ -29,7 +29,8 @@ import java.util.TreeSet;
  * Checks that commands print JSON lines with {@code --output json}, and that their tables fit a
  * narrow terminal.
  *
- * <p>Add each new command to this test, otherwise {@link #everyCommandIsHere} fails.
+ * <p>Add each new command that has {@code --output} to this test. Otherwise, {@link
+ * #everyCommandIsHere} fails.
  */
 final class EveryCommandTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -120,7 +121,7 @@ final class EveryCommandTest {
                     "clean", "removes the leftovers of other tests",
                     "history open", "opens a browser",
                     "watch", "needs a terminal, see TerminalTest",
-                    "serve", "serves until it is ended",
+                    "serve", "runs until the user stops it",
                     "nightly", "runs for minutes, see its own test",
                     "sim score", "runs for minutes, see its own test");
 

@@ -37,7 +37,7 @@ final class ExampleNodeContainersTest {
         String failure = new String(building.getErrorStream().readAllBytes());
         // The build needs an image registry or apt to get Python. Skip the test if the build fails.
         assumeTrue(building.waitFor() == 0, failure);
-        assertThat(said).startsWith(IMAGE + ", from ");
+        assertThat(said).startsWith("built " + IMAGE + " from ");
         try {
             // A user's node typically saves something in its data folder first.
             Files.writeString(
@@ -78,7 +78,7 @@ final class ExampleNodeContainersTest {
     }
 
     private JsonNode run(int status, String image, String time, String... faults) throws Exception {
-        // With this seed, no fault is active for half of the run. There are enough clients to keep
+        // With this seed, half of the run is free of faults. There are enough clients to keep
         // up the request rate even if every request times out.
         String options =
                 "--nodes 1 --seed 3151035 --rate 60 --concurrency 20 --image %s --time-limit %s";

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tests that a run does not pass if its faults silently have no effect. Here iptables only reports
- * success, clocks do not change, and a watchdog restarts killed nodes.
+ * Tests that a run does not pass if its faults silently have no effect. Here iptables reports
+ * success but does nothing, clocks do not change, and a watchdog restarts killed nodes.
  */
 @Tag("containers")
 final class NothingHappenedContainersTest {

@@ -318,7 +318,7 @@ final class ProgramTestTest {
     void searchRefusesOptionsThatAProgramCannotUse() {
         Commands commands = new Commands(folder);
         assertThat(commands.run("sim", "run", "--bin", RAFT, "-w", "queue").err())
-                .contains("does not have the workload 'queue'");
+                .contains("does not support the workload 'queue'");
         assertThat(commands.run("sim", "run", "--bin", RAFT, "-w", "lin-kv", "--bug", "L1").err())
                 .contains("--bug changes the lab's own node");
     }
@@ -330,7 +330,7 @@ final class ProgramTestTest {
                 .isEqualTo(
                         "raft: ./nothing does not exist; --bin takes the path of your program\n");
         assertThat(test("--bin", STORE, "--workload", "queue")).isEqualTo(254);
-        assertThat(err.toString()).contains("does not have the workload 'queue'");
+        assertThat(err.toString()).contains("does not support the workload 'queue'");
         assertThat(test("--bin", STORE, "--cluster", "sim")).isEqualTo(254);
         assertThat(test("--replay", "x")).isEqualTo(254);
     }

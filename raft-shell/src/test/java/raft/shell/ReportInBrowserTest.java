@@ -360,7 +360,7 @@ final class ReportInBrowserTest {
                             + elsewhere
                             + "'; })");
             assertThat(browser.complaints())
-                    .as("the page's own policy is what refuses")
+                    .as("the page's Content Security Policy blocks the requests")
                     .anyMatch(line -> line.contains("Content Security Policy"));
         } finally {
             other.stop(0);

@@ -102,14 +102,14 @@ final class ShellContainersTest {
         long term = person.cluster().statuses().stream().mapToLong(n -> n.term()).min().orElse(0);
         typed(person, "wait term>=" + (term + 1), "try put lost 1 --node " + leader);
         assertThat(typed(person, "put y 2", "log")).contains("ok  y = 2");
-        // The isolated node still names itself as leader, or none if it has stepped down already.
+        // The isolated node still names itself as leader, or knows no leader if it stepped down.
         assertThat(typed(person, "status", "faults"))
                 .contains(" the leader: ")
                 .contains("partition leader");
 
         assertThat(typed(person, "heal"))
                 .contains("fault 1 healed")
-                .contains("dropped by the rule on no");
+                .contains("dropped by the firewall on no");
         await(person, "log", said -> said.contains("the logs agree"));
         assertThat(typed(person, "workload stop")).contains("register has stopped");
         assertThat(typed(person, "get y", "faults")).contains("ok  2").contains("no active faults");
@@ -171,8 +171,8 @@ final class ShellContainersTest {
     }
 
     /**
-     * Runs apart from other tests. If another test started a cluster, that would remove the killed
-     * shell's containers too early.
+     * Runs apart from other tests. Starting a cluster removes leftovers, so another test could
+     * remove the killed shell's containers too early.
      */
     @Tag("apart")
     @Test

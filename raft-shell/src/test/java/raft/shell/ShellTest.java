@@ -241,7 +241,7 @@ final class ShellTest {
                         .findFirst()
                         .orElseThrow();
         assertThat(label).matches("m[0-9]+");
-        // The delay gives the leader time to write its own entry to disk.
+        // The delay gives the leader time to write an entry of its own term to disk.
         assertThat(script("delay " + label + " 40ms")).isZero();
         assertThat(script("goto violation")).isZero();
         assertThat(afterLast("raft> goto violation"))
@@ -358,7 +358,7 @@ final class ShellTest {
         assertThat(script("up sim --seed 7", "workload register", "wait 100ms", "save " + file))
                 .isZero();
         assertThat(afterLast("raft> save"))
-                .contains("lacks the requests of 'workload'")
+                .contains("omits the requests that 'workload' sent")
                 .doesNotContain("repeats it");
     }
 

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Starts a nightly run and a 'sim run' on a Swarm of two engines. One engine dies in the middle.
- * The verdicts must be the same as on a single machine.
+ * Splits a nightly run and a 'sim run' into shards, and runs them on a Docker Swarm of two engines.
+ * One engine dies in the middle. The verdicts must be the same as on a single machine.
  */
 @Tag("containers")
 @Tag("apart")

@@ -17,7 +17,7 @@ final class TerminalPicture {
     private static final String INK = "#d8d8d8";
     private static final String PAPER = "#1e1e1e";
 
-    /** The first eight colours, which each terminal chooses itself. */
+    /** The eight basic ANSI colours. Their exact values differ between terminals. */
     private static final List<String> BASIC =
             List.of(
                     "#000000", "#f14c4c", "#4ec96a", "#e5c04b", "#4a9df0", "#d670d6", "#40c4d8",

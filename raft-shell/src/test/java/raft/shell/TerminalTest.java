@@ -147,6 +147,18 @@ final class TerminalTest {
     }
 
     @Test
+    void aLongErrorIsWrappedBetweenWords() throws Exception {
+        try (Tmux closed = terminal) {
+            assertThat(closed).isNotNull();
+            terminal.start(60, Map.of(), "test", "--faults", "nonsense");
+            terminal.await("LEFT 254");
+            terminal.await(
+                    screen -> screen.lines().allMatch(line -> line.matches("(raft: |  |LEFT).*|")),
+                    "only lines that the lab has wrapped");
+        }
+    }
+
+    @Test
     void aDumbTerminalWorks() throws Exception {
         try (Tmux closed = terminal) {
             assertThat(closed).isNotNull();

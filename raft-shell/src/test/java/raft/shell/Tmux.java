@@ -25,7 +25,10 @@ final class Tmux implements AutoCloseable {
     private final String server =
             "raft-test-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
 
-    /** Skips the test if tmux is not installed, or fails it if RAFT_TERMINAL=required. */
+    /**
+     * Skips the test if tmux is missing. With RAFT_TERMINAL=required, a missing tmux fails the
+     * test.
+     */
     static void assumeThere() {
         boolean there;
         try {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** {@code ./raft watch} shows the cluster of a test in another process. */
+/** {@code ./raft watch} shows the cluster of a test that runs in another process. */
 @Tag("containers")
 @Tag("terminal")
 final class WatchContainerTerminalTest {

@@ -22,7 +22,7 @@ final class WatchInBrowserTest {
         Tmux.assumeThere();
     }
 
-    /** The old leader is cut off, so its log differs from the others. */
+    /** Cuts off the leader, so that its log differs from the logs of the other nodes. */
     @Test
     void aPartitionOnTwoSizesOfTerminals() throws Exception {
         try (Browser browser = Browser.require();

@@ -26,7 +26,7 @@ class Check {
      * How to check. The tests compare the verdicts of different options.
      *
      * @param traced whether to return a linearization
-     * @param firstWidth how many configurations the first beam search keeps (see {@link
+     * @param firstWidth how many search states the first beam search keeps (see {@link
      *     GeneralSearch}); 0 for the default
      * @param shapes whether to use the faster algorithm for the model's {@link Model.Shape}
      * @param ways the algorithms to use for registers
@@ -146,8 +146,8 @@ class Check {
     }
 
     /**
-     * Checks the parts until one is proven impossible. If the general search refutes a suspected
-     * violation, the check continues with the remaining parts.
+     * Checks the parts until one is proven not linearizable. If the general search refutes a
+     * suspected violation, the check continues with the remaining parts.
      */
     private Verdict judgeAll(List<Part> parts) {
         Set<Part> left = new LinkedHashSet<>(parts);
@@ -281,10 +281,11 @@ class Check {
      * Confirms a violation before it is reported.
      *
      * <p>If the operations that contradict each other are known, no confirmation is needed. If only
-     * the register search found the violation, the general search must find it too, because it uses
-     * none of the reductions for registers. The whole part may be too hard for the general search,
-     * so that search first checks the smallest sub-history that the explainer finds. If the
-     * sub-history is not linearizable, neither is the whole part.
+     * the register search found the violation, the general search must find it too. The general
+     * search uses no shortcuts for registers, so a bug in those shortcuts cannot affect it. The
+     * whole part may be too hard for the general search, so that search first checks the smallest
+     * sub-history that the explainer finds. If the sub-history is not linearizable, neither is the
+     * whole part.
      *
      * <p>If the sub-history does not confirm the violation, the general search checks the whole
      * part and decides.

@@ -15,10 +15,10 @@ import java.util.List;
  *
  * <p>The checker first tries algorithms that need no search: {@link Rejections} and {@link
  * UniqueValues} for registers, {@link Stages} for sets and lists, and {@link Counters}, {@link
- * Queues} and {@link Locks} for their models. {@link Texts} turns many key-value histories into
- * histories of registers. If these algorithms find no answer, {@link DepthSearch} runs in a {@link
- * Race} against either {@link RegisterSearch} or {@link GeneralSearch}. The tests compare all these
- * algorithms with each other and with brute force.
+ * Queues} and {@link Locks} for their models. Where possible, {@link Texts} turns the gets, puts
+ * and appends of a key into the history of a register. If these algorithms find no answer, {@link
+ * DepthSearch} runs in a {@link Race} against either {@link RegisterSearch} or {@link
+ * GeneralSearch}. The tests compare all these algorithms with each other and with brute force.
  */
 public final class Checker {
     private Checker() {}

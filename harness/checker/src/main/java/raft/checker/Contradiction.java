@@ -12,13 +12,16 @@ enum Contradiction {
     WAS_NEVER_WRITTEN,
     /** A read or cas found a value whose writes all began after it had ended. */
     WAS_WRITTEN_ONLY_LATER,
-    /** A read or cas, the last write of its value, and a write between the two. */
+    /**
+     * A read or cas that found an old value, the write of that value (or -1), and a write that came
+     * between the two.
+     */
     HAD_BEEN_OVERWRITTEN,
     /** Two cas operations that both replaced a value that was written only once. */
     BOTH_TOOK_THE_SAME_VALUE,
     /**
-     * A cas in a cycle: its expected value can only come from its own result, through other cas
-     * operations.
+     * A cas that is part of a cycle, such as 1→2 and 2→1. Each cas in the cycle expects a value
+     * that only the previous one writes.
      */
     COULD_ONLY_COME_FROM_ITSELF,
     /**
@@ -37,14 +40,17 @@ enum Contradiction {
 
     /** A read found an element that no client had begun to add. */
     WAS_NEVER_ADDED,
-    /** A read that has an element too often, and the appends of that element. */
+    /**
+     * A read that returned an element more often than it was appended, and the appends of that
+     * element.
+     */
     HOLDS_IT_TOO_OFTEN,
-    /** Two reads, where neither result is a prefix of the other. */
+    /** Two reads, where neither result is a prefix of the other (for sets: a subset). */
     DO_NOT_EXTEND_EACH_OTHER,
 
     // ---- counters
 
-    /** An operation returned a total that no set of changes adds up to. */
+    /** An operation returned a total (a value of the counter) that the changes cannot add up to. */
     IS_NO_SUM,
     /** An operation whose total lacks changes that had ended before the operation began. */
     COUNTS_TOO_FEW,
@@ -61,7 +67,10 @@ enum Contradiction {
     WAS_NEVER_ENQUEUED,
     /** Two dequeues of one element. */
     WAS_TAKEN_TWICE,
-    /** The enqueue of a, the later enqueue of b, the dequeue of b, and the dequeue of a (or -1). */
+    /**
+     * Element b overtook element a. The operations are the enqueue of a, the later enqueue of b,
+     * the dequeue of b, and the dequeue of a (or -1).
+     */
     OVERTOOK,
     /**
      * A dequeue that found nothing, and the enqueues whose elements kept the queue from being empty
@@ -71,7 +80,10 @@ enum Contradiction {
 
     // ---- locks
 
-    /** An acquire, the acquire of another holder, and that holder's release (or -1). */
+    /**
+     * An acquire that succeeded while another process held the lock, that holder's acquire, and
+     * that holder's release (or -1).
+     */
     WAS_HELD,
     /** A release by a process that did not hold the lock. */
     RELEASED_WITHOUT_HOLDING,

@@ -14,16 +14,16 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Checks counters whose changes all have the same amount, without a search, in O(n log n). Counters
+ * Checks a counter in O(n log n), without a search, if every change adds the same amount. Counters
  * with different amounts need a search: the checker must find out which amounts add up to the value
  * of a read. That is the NP-hard subset sum problem.
  *
  * <p>A total is a value of the counter that an operation returned. With equal amounts, a total
  * tells how many changes have taken effect. A linearization gives each of these changes a rank: 1,
  * 2, 3 and so on. A read that saw k changes lies between ranks k and k + 1. A change that returned
- * a total has a known rank. Real time limits the rank of any other change. It must be greater than
- * every total that was known before the change began. It must not be greater than the total found
- * by any operation that began after the change ended.
+ * a total has a known rank. Real time limits the rank of any other change. The change must come
+ * after all changes in a total that was returned before it began. And it must be included in the
+ * total of every operation that began after it ended.
  *
  * <p>This is a scheduling problem. The ranks are time slots, and the changes are jobs of length one
  * with release times and deadlines. "Earliest deadline first" fills the slots whenever that is
@@ -224,8 +224,8 @@ final class Counters {
     }
 
     /**
-     * Reports that a total includes more changes than had begun. Of the operations whose total
-     * includes this rank, the report names the one that ended first.
+     * Reports that no change can take this rank, although a total includes it. If too few changes
+     * had begun, the report names an operation with such a total: the one that ended first.
      */
     private Outcome tooMany(long rank) {
         int first = NONE;

@@ -24,10 +24,10 @@ import java.util.function.IntFunction;
  * GeneralSearch} must keep thousands of configurations. This search is slow if a wrong choice leads
  * to a dead end only many operations later.
  *
- * <p>The reductions are those of {@link GeneralSearch}: a pure operation (one that never changes
- * the state) is placed as soon as it fits. An operation waits for the previous equal operation,
- * unless that one ends later. A crashed operation (one with an unknown outcome) is placed only if
- * it changes the state.
+ * <p>Three rules, the same as in {@link GeneralSearch}, reduce the number of orders to try. A pure
+ * operation (one that never changes the state) is placed as soon as it fits. Of two equal
+ * operations, the one that began first is placed first, unless it ends later than the other. A
+ * crashed operation (one with an unknown outcome) is placed only if it changes the state.
  *
  * <p>All operations, including crashed ones, are tried in the order of their invocations. Trying
  * crashed operations last would be much slower: the search would notice only late that it needs the
@@ -156,8 +156,8 @@ final class DepthSearch {
     }
 
     /**
-     * Searches for a valid order of the operations. If the gauge stops the search early, the next
-     * call continues it.
+     * Searches for a valid order of the operations. If the search runs out of time, the next call
+     * continues it.
      */
     Outcome run() {
         if (!begun) {

@@ -28,19 +28,21 @@ import java.util.stream.Collectors;
  * reduction changes an operation's answer, because users compare the explanation with the history.
  *
  * <ul>
- *   <li>The events after the first completion that cannot be explained are cut off. Operations that
- *       complete later become pending.
+ *   <li>The history is cut off after its first impossible completion. Operations that complete
+ *       later become pending.
  *   <li>A pure operation (one that never changes the state) may be dropped. The order of the others
  *       stays valid without it.
- *   <li>Register, if no cas was refused: a write or cas may be dropped if no remaining operation
- *       needs (reads or expects) its value. In a valid order, no remaining operation reads the
- *       register between that write or cas and the next write.
+ *   <li>Register, if no cas was refused for finding another value: a write or cas may be dropped if
+ *       no remaining operation needs (reads or expects) its value. This is sound because, in a
+ *       valid order, no remaining operation reads the register between that write or cas and the
+ *       next write.
  *   <li>Register, if no cas was refused: a write or cas may also be dropped if its value was
- *       written again. The second write must begin after the first has ended, and must end before
- *       any operation begins that needs the value. Other completed writes are never dropped.
+ *       written again. The second write must begin after the first has ended. All operations that
+ *       need the value must begin after the second write has ended. Other completed writes are
+ *       never dropped.
  *   <li>List or grow-only set, if no element is added twice: an addition may be dropped if no
- *       remaining read shows its element. In a valid order, no remaining read comes after that
- *       addition.
+ *       remaining read shows its element. This is sound because, in a valid order, no remaining
+ *       read comes after that addition.
  *   <li>Queue: all operations on one element may be dropped together. Lock: a release may be
  *       dropped together with the acquires that it ends. The order of the others stays valid.
  * </ul>
@@ -58,7 +60,7 @@ final class Explainer {
 
     private static final int STATES_MOST = 5;
 
-    /** Time limit for confirming the smallest sub-history with the general search. */
+    /** Time limit for confirming the smallest sub-history with {@link GeneralSearch}. */
     private static final double CONFIRM_SECONDS = 1;
 
     /** Time limit for the general search if it only adds details to the explanation. */
@@ -124,8 +126,8 @@ final class Explainer {
      * that contradict each other are known, or if the general search finds the sub-history
      * impossible too.
      *
-     * @param sub the original outcome if its culprits are known; otherwise the general search's
-     *     outcome for the sub-history
+     * @param sub the original outcome if it names the contradicting operations (culprits);
+     *     otherwise the general search's outcome for the sub-history
      */
     record Explained(Verdict.Explanation why, Outcome sub) {
         boolean confirmed() {
@@ -167,8 +169,8 @@ final class Explainer {
     }
 
     /**
-     * Explains a violation with only a few of its operations, because the smallest sub-history is
-     * too long to show: those that contradict each other, or the one that no order explains.
+     * Explains a violation whose smallest sub-history is too long to show. Shows the operations
+     * that contradict each other, or the operation that no order explains.
      *
      * @param more other operations to show
      */
@@ -220,7 +222,7 @@ final class Explainer {
         return part.events()[atEvent] >> 1;
     }
 
-    /** Returns the last operations of one order that leads to the dead end. */
+    /** Returns the last operations of one order that leads to the {@link Verdict.DeadEnd}. */
     private BitSet latest(Part small, Verdict.@Nullable DeadEnd deadEnd) {
         BitSet latest = new BitSet();
         if (deadEnd != null && !deadEnd.possible().isEmpty()) {
@@ -236,8 +238,8 @@ final class Explainer {
     }
 
     /**
-     * Returns the contradiction to describe. That is the original one or, if the reductions dropped
-     * one of its operations, the one that the sub-history still has.
+     * Returns the contradiction to describe, normally {@code found}. If the reductions dropped one
+     * of its operations, looks for another contradiction in the sub-history.
      */
     private Impossible said(Impossible found, Sub least) {
         for (int culprit : found.culprits()) {
@@ -321,8 +323,8 @@ final class Explainer {
 
     /**
      * Cuts off all events after the shortest prefix that is impossible. That prefix often ends
-     * where the search got stuck. It can be longer, because the search also knew the answers of
-     * operations that were still open there.
+     * where the search got stuck. But the search knew the later answers of the operations that were
+     * still open there. Without those answers, more events may be needed to show the violation.
      */
     private Sub cut(BitSet all, int stuckAt) {
         int low = stuckAt;
@@ -437,8 +439,8 @@ final class Explainer {
     }
 
     /**
-     * Adds all operations on the same queue elements. Also adds all crashed dequeues, because they
-     * may have taken any of these elements.
+     * Adds all operations on the same queue elements. Also adds all dequeues with an unknown
+     * outcome, because they may have taken any of these elements.
      */
     private void addOfSameElements(BitSet in) {
         Set<Value> elements = new HashSet<>();
@@ -775,9 +777,9 @@ final class Explainer {
             case HOLDS_IT_TOO_OFTEN -> tooOften(where, c[0], Arrays.copyOfRange(c, 1, c.length));
             case IS_NO_SUM ->
                     whole(where, c[0])
-                            + ", but changes of "
+                            + ", but each change adds "
                             + change(where)
-                            + " each cannot add up to that total.";
+                            + ", so that total is impossible.";
             case WENT_BACK ->
                     whole(where, c[1])
                             + ", but "
@@ -806,7 +808,8 @@ final class Explainer {
             case OVERTOOK -> overtook(where, c[0], c[1], c[2], c[3]);
             case WAS_NOT_EMPTY ->
                     whole(where, c[0])
-                            + ", but the queue was never empty: it held the element of "
+                            + ", but the queue was never empty during that dequeue: it held the"
+                            + " element of "
                             + Arrays.stream(c)
                                     .skip(1)
                                     .mapToObj(enqueue -> name(where, enqueue))
@@ -852,7 +855,7 @@ final class Explainer {
                     whole(where, c[1])
                             + ", but "
                             + name(where, c[0])
-                            + " disagrees: neither answer extends the other.";
+                            + " disagrees: neither answer is a prefix of the other.";
             case ENDED_TOO_EARLY -> endedTooEarly(where, c[0], c[1]);
             case STAND_APART -> apart(where, c);
         };
@@ -973,13 +976,13 @@ final class Explainer {
                         + its.index()
                         + " had finished "
                         + apartBy(where.completions()[holder], where.completions()[acquire])
-                        + " before this one did";
+                        + " before this acquire did";
         return release < 0
                 ? so + ", and its release had not begun."
                 : so
                         + ", and its release began only "
                         + apartBy(where.completions()[acquire], where.invocations()[release])
-                        + " after that.";
+                        + " after this acquire had finished.";
     }
 
     private String overwritten(Part where, int reader, int producer, int overwriter) {
@@ -1047,8 +1050,8 @@ final class Explainer {
             out.append(" its end (event ").append(deadEnd.at().index());
             out.append(") gives that answer");
         } else {
-            out.append(", but until it ended at event ").append(deadEnd.at().index());
-            out.append(register ? " the value" : " the state").append(" could only be ");
+            out.append(", but when it ended (event ").append(deadEnd.at().index());
+            out.append(register ? "), the value" : "), the state").append(" could only be ");
             out.append(
                     deadEnd.possible().stream()
                             .map(Verdict.Possible::state)

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Formats an explanation for a terminal: the summary, the events, and the states that were
- * possible.
+ * Formats an explanation for a terminal: the summary, the events, and the states that were possible
+ * just before the violation.
  */
 public final class ExplanationText {
     /** Text is wrapped at this width, to fit a terminal of 80 columns. */

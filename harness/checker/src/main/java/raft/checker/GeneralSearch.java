@@ -21,15 +21,17 @@ import java.util.Set;
  *
  * <p>The search processes the events in order and keeps a frontier: all configurations that are
  * possible after the events so far. A configuration is a state and the set of pending operations
- * that are already placed in the linearization. When an operation completes, the search expands
- * each configuration that has not placed it yet, until it is placed. If the frontier becomes empty,
- * the history is not linearizable. The search keeps no past events, so it can also check a stream.
+ * that are already placed in the linearization. When an operation completes, every configuration
+ * must place it. The search expands each configuration that has not done so yet: it tries to place
+ * that operation, either at once or after other operations. If the frontier becomes empty, the
+ * history is not linearizable. The search keeps no past events, so it can also check a stream.
  *
  * <p>These reductions are sound for every model:
  *
  * <ul>
- *   <li><em>Eager pure operations</em>: a pure operation is placed as soon as it fits. It changes
- *       no state, so whatever can follow without it can also follow with it.
+ *   <li><em>Eager pure operations</em>: a pure operation, such as a read, changes no state. So
+ *       placing it rules out no later operation, and the search places it as soon as the state
+ *       allows its result.
  *   <li><em>Twins</em>: among equal pending operations, the one that completes first is placed
  *       first. If a linearization places the other one first, the two can be swapped, because both
  *       were already invoked.
@@ -40,29 +42,34 @@ import java.util.Set;
  * </ul>
  *
  * <p>One more reduction is optional and works only for registers. It places a crashed operation
- * only if a pending operation reads or expects the value that the crashed one writes, directly or
- * through a crashed cas. This loses nothing: a value that is overwritten unobserved need not have
- * been written, and a value that is observed later can be written later.
+ * only if its value is observed: a pending operation reads or expects that value, or a chain of
+ * crashed cas operations leads from that value to an observed one. This loses nothing: a value that
+ * is overwritten unobserved need not have been written, and a value that is observed later can be
+ * written later.
  *
- * <p>The exception is a refused cas: one that did not find the expected value. A crashed write may
- * have caused the refusal although nobody observed its value. If no pending operation explains the
- * refusal, the search tries the latest crashed operations. It also takes the refusal on trust, as
- * if some crashed operation explained it. Trust only allows more orders, so an empty frontier still
- * proves a violation. Each configuration remembers whether it needed trust. If a configuration
- * reaches the end without trust, the history is valid; see {@link #trusted}.
+ * <p>That argument fails for a refused cas: one that did not find the expected value. A crashed
+ * write may have caused the refusal although nobody observed its value. If no pending operation
+ * explains the refusal, the search tries to place the latest crashed operations. It also takes the
+ * refusal on trust: it assumes that some crashed operation caused the refusal. This assumption
+ * never rules out an order, so an empty frontier still proves a violation. Each configuration
+ * remembers whether it needed trust. If a configuration reaches the end without trust, the history
+ * is valid; see {@link #trusted}.
  *
  * <p>If the parameter {@code width} is not 0, this is a beam search: it keeps about that many
  * configurations and drops the rest, and {@link #dropped} reports that. An order that the beam
  * search finds is still valid, but an empty frontier after a drop proves nothing.
  */
 final class GeneralSearch {
-    /** Stands for the position of the completion in the history if an operation never completes. */
+    /** The {@code returnPosition} of an operation that never completes. */
     static final long CRASHED = Long.MAX_VALUE;
 
     private static final int COMPACT_ABOVE = 1 << 9;
     private static final long USAGES_COMPACT_ABOVE_BYTES = 1 << 20;
 
-    /** Number of the pseudo class that marks a configuration which took a refused cas on trust. */
+    /**
+     * Index of a dummy class of crashed operations. A configuration uses this class to record that
+     * it took a refused cas on trust.
+     */
     private static final int TRUST = 0;
 
     /** How many of the latest classes of crashed operations are tried to explain a refused cas. */
@@ -332,7 +339,7 @@ final class GeneralSearch {
         }
     }
 
-    /** The crashed writes and cas of a register, by the values that they expect and produce. */
+    /** Indexes a register's crashed write and cas operations by their expected and new values. */
     private static final class Observed {
         private final Map<Object, IntList> writes = new HashMap<>();
         private final Map<Object, IntList> casFrom = new HashMap<>();
@@ -352,7 +359,10 @@ final class GeneralSearch {
             }
         }
 
-        /** Returns the classes that produce a wanted value, directly or through crashed cas. */
+        /**
+         * Returns the classes that produce a wanted value, directly or through a chain of crashed
+         * cas operations.
+         */
         List<Integer> useful(Set<Value> wanted, Object current) {
             Deque<Value> ahead = new ArrayDeque<>(wanted);
             List<Integer> numbers = new ArrayList<>();

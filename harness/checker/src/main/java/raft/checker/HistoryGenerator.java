@@ -153,7 +153,7 @@ public final class HistoryGenerator {
         return new History(header, generator.events);
     }
 
-    /** SplitMix64. */
+    /** Returns the next random number, using the SplitMix64 algorithm. */
     private long next() {
         randomState += 0x9E3779B97F4A7C15L;
         long z = randomState;
@@ -273,8 +273,8 @@ public final class HistoryGenerator {
     /**
      * Returns the newest value that is certainly stale for this read, or 0 if there is none.
      *
-     * <p>A value is certainly stale if a second write began after the write of that value had
-     * ended, and ended before the read began.
+     * <p>A value is certainly stale if another write ran entirely between the end of that value's
+     * write and the start of the read.
      */
     private long staleValue(Op read) {
         List<Op> all = installers.get(read.key);

@@ -19,32 +19,34 @@ import java.util.Map;
 /**
  * Checks a history while it is being recorded, or one that is larger than memory.
  *
- * <p>The caller passes the events in order. The checker keeps only what can still matter: the
- * frontier of a beam search for each part (for example, each key), and all events since the oldest
- * operation that is still open. It checks a completion as soon as all operations invoked before it
- * have ended. So it lags behind by the longest open operation.
+ * <p>The caller passes the events in order. The checker checks a completion as soon as all
+ * operations invoked before that completion have ended. So the checker keeps all events since the
+ * oldest operation that is still open.
  *
- * <p>For registers, the search places a crashed operation (one with an unknown outcome) only if
- * another operation observes its value. That keeps crashed operations cheap; see {@link
- * GeneralSearch}. A read of a value that was certainly overwritten is found without a search; see
- * {@link Overwrites}.
+ * <p>Each independent part of the history (for example, each key) has its own search for a valid
+ * order of the operations. This is a beam search: it keeps only a limited number of configurations.
+ * A configuration is a state and the operations that were placed in the order to reach that state.
  *
- * <p>A reported violation is certain. The beam holds a limited number of configurations (a state
- * and the operations placed to reach it). If it had to drop some, a dead end proves nothing. The
- * verdict is then {@link Verdict.Unknown}, and the recorded history must be checked afterwards with
- * {@link Checker#check}.
+ * <p>For registers, the search places a crashed operation (one with an unknown outcome) in the
+ * order only if another operation observes its value. That keeps crashed operations cheap; see
+ * {@link GeneralSearch}. A read of a value that was certainly overwritten is found without a
+ * search; see {@link Overwrites}.
+ *
+ * <p>A reported violation is certain. If a search has dropped configurations and then finds no
+ * valid order, that proves nothing. The verdict is then {@link Verdict.Unknown}, and the recorded
+ * history must be checked afterwards with {@link Checker#check}.
  *
  * <p>Not thread-safe.
  */
 public final class LiveChecker {
     /**
-     * Beam width for registers. With 20 processes and crashing operations, a search of width 64
-     * gives up sooner or later. In such a history, a width of 512 costs 15 µs of CPU time per
-     * operation. With few open operations, the wider beam costs nothing extra.
+     * Beam width for registers. In a history with 20 processes and crashed operations, a search of
+     * width 64 gives up sooner or later. In such a history, a width of 512 costs 15 µs of CPU time
+     * per operation. With few open operations, the wider beam costs nothing extra.
      */
     private static final int REGISTER_WIDTH = 512;
 
-    /** Beam width for the other models, whose states cost more. */
+    /** Beam width for the other models, whose states need more time and memory. */
     private static final int WIDTH = 64;
 
     private static final int CONTEXT_EVENTS = 24;
@@ -204,8 +206,8 @@ public final class LiveChecker {
     }
 
     /**
-     * Records that the caller stopped reading the history because the budget was spent. A known
-     * verdict stays.
+     * Records that the caller stopped reading the history because the budget was spent. Does
+     * nothing if the checker has already found a violation or given up.
      */
     void spent() {
         if (explanation == null && giveUp == null) {
@@ -357,7 +359,10 @@ public final class LiveChecker {
             case SPENT -> lose(track, end.event, "the " + meter.what() + " budget ended");
             case STUCK -> {
                 if (track.search.dropped()) {
-                    lose(track, end.event, "a search limited to " + width + " orders got stuck");
+                    lose(
+                            track,
+                            end.event,
+                            "a search limited to " + width + " configurations got stuck");
                 } else {
                     violated = track;
                     deadEnd = end.event;
@@ -456,7 +461,7 @@ public final class LiveChecker {
                         + end.value()
                         + "; just before that, the state could only be "
                         + String.join(" or ", track.search.possibleStates(5))
-                        + ". These are the latest events; some may not matter.",
+                        + ". The latest events are shown; some may not matter.",
                 latest);
     }
 }

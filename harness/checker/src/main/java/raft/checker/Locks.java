@@ -17,15 +17,16 @@ import java.util.Map;
  * Checks locks without a search, in O(n log n).
  *
  * <p>A process runs one operation at a time. So its operations tell when it certainly held the
- * lock: from the end of an acquire to the beginning of the next release, or forever. No two of
- * these intervals may overlap. If none do, their order in time is the only possible order of the
- * holders.
+ * lock: from the end of an acquire to the beginning of the next release, or forever if no release
+ * follows. No two of these intervals may overlap. If none do, their order in time is the only
+ * possible order of the holders.
  *
  * <p>An acquire may return a fencing token. The tokens must grow from one interval to the next. A
  * holder that acquires the lock again must get the same token.
  *
  * <p>A crashed release (one with an unknown outcome) may free the lock as soon as it begins. A
- * crashed acquire would hold the lock forever, so it is left out.
+ * crashed acquire is left out: it may have had no effect, and if it had one, it could only block
+ * other processes.
  */
 final class Locks {
     private static final int NONE = -1;

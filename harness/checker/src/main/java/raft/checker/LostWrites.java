@@ -19,14 +19,14 @@ import java.util.Set;
  *
  * <ul>
  *   <li>clients saw neither its value nor a value that may have replaced it;
- *   <li>the node that returned the older value was up to date: in an earlier read, it had returned
- *       the value of a later write to another key. That write went through another node and began
- *       after the lost write was acknowledged;
+ *   <li>the node that returned the older value was up to date. The proof is a second write, to
+ *       another key and through another node, which began after the lost write was acknowledged.
+ *       The node had already returned the second write's value in an earlier read;
  *   <li>no fault began or ended between that earlier read and the read of the older value, so the
  *       node did not restart with an older state.
  * </ul>
  *
- * <p>In a store with one log for all keys, a node that has applied the later write must have
+ * <p>In a store with one log for all keys, a node that has applied the second write must have
  * applied the lost one too.
  */
 final class LostWrites {

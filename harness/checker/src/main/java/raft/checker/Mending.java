@@ -8,10 +8,11 @@ import raft.checker.history.Value;
 import java.util.Arrays;
 
 /**
- * Repairs an order of a register's operations. The order respects real time, but it has one kind of
- * flaw: a refused cas (one that found a different value than it expected) may be at a place where
- * it would have succeeded. This class then uses a search to reorder a stretch of operations around
- * that place. If that fails, it tries a longer stretch.
+ * Repairs an order of a register's operations so that it becomes a linearization. The given order
+ * respects real time, but it has one kind of flaw: a refused cas (one that found a different value
+ * than it expected) may be at a place where it would have succeeded. This class searches for a
+ * valid order of a stretch of operations around each such place. If that fails, it tries a longer
+ * stretch.
  *
  * <p>A stretch may be reordered on its own if the new order respects real time, starts with the
  * value before the stretch and ends with the value after it. All operations outside the stretch

@@ -37,7 +37,7 @@ final class Meter {
     private volatile long nextProgressNanos;
 
     /**
-     * Thrown to leave a computation that cannot return a partial result. Never leaves the package.
+     * Aborts a computation that cannot return a partial result. Always caught inside this package.
      */
     static final class Spent extends RuntimeException {
         @Serial private static final long serialVersionUID = 1L;
@@ -68,8 +68,8 @@ final class Meter {
     }
 
     /**
-     * Returns how much memory the search may hold now. It must never fill the heap, whatever the
-     * budget allows.
+     * Returns how much memory the search may hold now. The search must never fill the heap,
+     * whatever the budget allows.
      */
     private long bearable() {
         Runtime runtime = Runtime.getRuntime();
@@ -79,8 +79,7 @@ final class Meter {
 
     /**
      * Returns whether the search may hold so many bytes. Garbage counts as used memory. So if the
-     * heap and not the budget is the limit, this collects garbage and measures again before it
-     * refuses.
+     * budget allows more than the free heap, this method may collect garbage and measure again.
      */
     private boolean bears(long bytes) {
         if (bytes <= memoryBytes) {
@@ -145,7 +144,8 @@ final class Meter {
     }
 
     /**
-     * Returns which part of the budget ended, "time" or "memory", or an empty text if neither did.
+     * Returns which part of the budget ran out, "time" or "memory", or an empty text if neither
+     * did.
      */
     String what() {
         return what;
@@ -165,7 +165,7 @@ final class Meter {
 
     /**
      * Returns a gauge for one of several searches. If that search needs more than half of the
-     * memory budget, or if no memory is left, only this search ends. The others continue.
+     * memory budget, or if no memory is left, only that search ends. The others continue.
      */
     Gauge racer() {
         return new Gauge(true);
@@ -233,14 +233,14 @@ final class Meter {
             return full;
         }
 
-        /** Sets how many operations of its part the search has passed, for the progress report. */
+        /** Sets how many operations this search has checked so far, for the progress report. */
         void at(long operations) {
             position = operations;
         }
 
         /**
-         * Counts a step and throws if the budget is spent. Used in loops that have no partial
-         * result.
+         * Counts a step and throws {@link Spent} if the search must stop. Used in loops that have
+         * no partial result.
          */
         void check() {
             if (!step()) {

@@ -74,7 +74,7 @@ final class Mistake {
                     kind("Lost update") + "two cas operations replaced the same value.";
             case COULD_ONLY_COME_FROM_ITSELF -> kind("Impossible cas") + did(0) + ".";
             case WAS_TAKEN_TWICE ->
-                    kind("Duplicate") + did(0) + ", but so did another dequeue (" + who(1) + ").";
+                    kind("Duplicate") + did(0) + ", but " + who(1) + " took the same element.";
             case OVERTOOK ->
                     kind("Wrong order") + did(2) + ", but an older element was still in the queue.";
             case WAS_NOT_EMPTY ->

@@ -3,8 +3,8 @@ package raft.checker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the check of one {@link Part} found. Outcomes are never compared, so they may contain
- * arrays.
+ * What the check of one {@link Part} found. Outcomes are never compared with {@code equals}, so
+ * they may contain arrays.
  */
 @SuppressWarnings("ArrayRecordComponent")
 sealed interface Outcome {
@@ -27,11 +27,12 @@ sealed interface Outcome {
     record Impossible(int atEvent, @Nullable Contradiction reason, int[] culprits)
             implements Outcome {}
 
-    /** The violation is confirmed and explained. */
+    /** A violation, in the form in which the verdict reports it. */
     record Accusation(Verdict.Explanation why) implements Outcome {}
 
     /**
-     * The search stopped without a result: the budget ended, or it is another search's turn.
+     * The search stopped without a result: it ran out of time or memory, or it is another search's
+     * turn.
      *
      * @param atEvent index in the part's events that the search had reached
      * @param openCount number of operations that were open there

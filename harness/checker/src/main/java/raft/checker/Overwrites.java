@@ -12,18 +12,21 @@ import java.util.Objects;
  * Finds operations that saw an overwritten value of a register, without a search.
  *
  * <p>The caller reports the beginnings and ends of all operations in order. An operation cannot
- * have seen a value that was certainly overwritten before the operation began. That is so if all
- * writes of the value had ended before another write or successful cas began, and that write or cas
- * had ended before the operation began.
+ * have seen a value that was certainly overwritten before the operation began. That is the case if
+ * three things happened in this order: all writes of the value ended, another write or successful
+ * cas began and ended, and the operation began.
  *
- * <p>The table has a limited size, and different values may share a slot. As in a Bloom filter, a
- * collision can hide a contradiction but never invent one.
+ * <p>The writes of each value are recorded in a hash table of limited size, so different values may
+ * share a slot. As in a Bloom filter, a collision can hide a contradiction but never invent one.
  */
 final class Overwrites {
     private static final int PLACES_FIRST = 1 << 10;
     private static final int PLACES_MOST = 1 << 18;
 
-    /** By slot: the position after the latest end of a write; 0 if no write has ended. */
+    /**
+     * By slot: 1 + the position in the history at which a write last ended; 0 if no write has
+     * ended.
+     */
     private long[] lastEnd = new long[PLACES_FIRST];
 
     /**

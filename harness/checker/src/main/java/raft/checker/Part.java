@@ -12,8 +12,9 @@ import raft.checker.history.Value;
  * @param events the invocations and completions in order. The invocation of operation n is stored
  *     as 2n, its completion as 2n + 1
  * @param invocations for each operation, the index of its invocation in the history's events
- * @param completions for each operation, the index of its completion, or -1 if it crashed. A
- *     crashed operation may take effect at any later time, or never
+ * @param completions for each operation, the index of its completion, or -1 if the operation
+ *     crashed (its outcome is unknown). A crashed operation may take effect at any later time, or
+ *     never
  */
 // Never compared, so it may contain arrays.
 @SuppressWarnings("ArrayRecordComponent")

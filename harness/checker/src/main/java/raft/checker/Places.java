@@ -6,7 +6,8 @@ import java.util.Arrays;
  * Where each operation of a {@link Part} begins and ends.
  *
  * @param calls the index of each invocation in the part's events
- * @param returns the index of each completion there; {@link #NEVER} if the operation crashed
+ * @param returns the index of each completion in the part's events; {@link #NEVER} if the
+ *     operation's outcome is unknown
  */
 // Never compared, so it may contain arrays.
 @SuppressWarnings("ArrayRecordComponent")

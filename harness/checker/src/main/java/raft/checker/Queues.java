@@ -36,15 +36,16 @@ import java.util.Map;
  * crashed dequeue may have taken any element or none. So there are three steps:
  *
  * <ol>
- *   <li>If there is no violation without the crashed dequeues, the history is valid.
+ *   <li>Assume that the crashed dequeues took nothing. If there is no violation, the history is
+ *       valid.
  *   <li>Ignore all elements that no dequeue is known to have taken. If there is still a violation,
  *       the history is not linearizable.
  *   <li>Otherwise assign the crashed dequeues to elements. If B seems to have overtaken A, then a
  *       crashed dequeue must have taken A, and must have begun before the dequeue of B ended. That
- *       moment is the deadline of A. Crashed dequeues never end, so they overtake no element, and
- *       only their beginnings matter. So the element with the earliest deadline gets the dequeue
- *       that began first, and so on. If this meets all deadlines and leaves no violation, the
- *       history is valid. Otherwise a search decides.
+ *       moment is the deadline of A. Crashed dequeues never end, so only their beginnings matter.
+ *       So the element with the earliest deadline gets the dequeue that began first, and so on. If
+ *       this meets all deadlines and leaves no violation, the history is valid. Otherwise a search
+ *       decides.
  * </ol>
  */
 final class Queues {
@@ -171,7 +172,7 @@ final class Queues {
     /**
      * Looks for the last two violations of the class comment.
      *
-     * @param leftToo whether an element that no dequeue is known to have taken is still present
+     * @param leftToo whether an element that no dequeue is known to have taken counts as present
      */
     private @Nullable Outcome contradiction(boolean leftToo) {
         Outcome outcome = ordered ? outOfOrder(leftToo) : null;
@@ -191,7 +192,7 @@ final class Queues {
 
     /**
      * For each event, looks at the enqueues that begin there or later, and returns the one whose
-     * element was dequeued first. The entry is NONE if none of their elements was dequeued.
+     * element's dequeue ended first. The entry is NONE if none of their elements was dequeued.
      */
     private int[] firstGone() {
         int[] firstGone = new int[part.events().length + 1];

@@ -17,8 +17,8 @@ import java.util.concurrent.Future;
 /**
  * Decides for each {@link Part} of a history, usually one key, whether it is linearizable. Each
  * part is first checked without a search. If that does not decide it, two searches work on it, and
- * the first answer counts: nothing tells in advance which one is faster, and either can be a
- * thousand times faster than the other.
+ * the first answer counts. Either search can be a thousand times faster than the other, and the
+ * checker cannot predict which.
  *
  * <p>Every search gets a short turn before any gets a long one. So one hard key does not use up the
  * time of all others. The first violation stops all searches.

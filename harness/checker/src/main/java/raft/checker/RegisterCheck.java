@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * Checks one register. It first tries {@link Rejections} and {@link UniqueValues}, which need no
- * search. Then it runs a beam search, which keeps only a limited number of configurations. If wider
- * beams fail too, it searches exhaustively. {@link RegisterSearch} defines the terms
+ * search. Then it runs a beam search, which keeps only a limited number of configurations. If even
+ * wide beams cannot decide, it searches exhaustively. {@link RegisterSearch} defines the terms
  * "configuration", "crashed", "hidden" and "relaxed".
  */
 final class RegisterCheck {
@@ -128,7 +128,7 @@ final class RegisterCheck {
     }
 
     /**
-     * Searches with a narrow beam. If it gets stuck, the search goes back and tries that stretch
+     * Searches with a narrow beam. If it gets stuck, the search goes back and tries the last events
      * again, each time with a wider beam and from further back. If one configuration reaches the
      * end, the history is valid, even if the beam dropped others. Returns null if widening does not
      * help.
@@ -226,8 +226,8 @@ final class RegisterCheck {
      * another write, or where the register already has its value. A negative entry ~n of {@code
      * order} is the hidden write n; see {@link RegisterSearch}.
      *
-     * <p>The result respects real time. The search found one such place while the write was
-     * pending, so all operations that ended before the write began come before that place. This
+     * <p>The result respects real time. The search hid the write at some place while the write was
+     * pending. So all operations that ended before the write began come before that place. This
      * method picks the same place or a later one.
      */
     private int[] withHidden(int[] order) {

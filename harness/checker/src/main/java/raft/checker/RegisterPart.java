@@ -12,14 +12,16 @@ import java.util.Map;
 
 /**
  * The operations of one register, encoded as ints. Each different value is replaced by an ID,
- * counted from 0. A successful cas from a value to itself counts as a read.
+ * counted from 0. A successful cas from a value to itself counts as a read. An operation with an
+ * unknown outcome is called crashed.
  *
  * @param part the {@link Part} of the history, for example the operations on one key
  * @param kinds the kind of each operation, one of the constants below
  * @param first the value that each operation read, wrote or expected
  * @param second the new value of a cas that was not refused; otherwise -1
  * @param calls the index of each invocation in the part's events
- * @param returns the index of each completion there; {@link Places#NEVER} if the operation crashed
+ * @param returns the index of each completion in the part's events; {@link Places#NEVER} if the
+ *     operation crashed
  * @param valueCount the number of different values; the initial value has the ID 0
  */
 // Never compared, so it may contain arrays.
@@ -46,7 +48,9 @@ record RegisterPart(
      */
     static final byte NOTHING = 4;
 
-    /** Returns the register, or null if the part is not equivalent to one. */
+    /**
+     * Encodes a part. Returns null if its operations cannot be expressed as register operations.
+     */
     static @Nullable RegisterPart of(
             Part part, List<HistoryEvent> events, Model model, Meter.Gauge gauge) {
         int count = part.operationCount();

@@ -22,7 +22,7 @@ import java.util.List;
  * becomes (done, not free) when it is placed where others can see its value, and (done, free) when
  * it could be <em>hidden</em>.
  *
- * <p>Reductions, each with the reason why it is sound:
+ * <p>The search uses these reductions:
  *
  * <ul>
  *   <li><em>Eager pure operations</em>: a pending read or refused cas is done as soon as the
@@ -33,7 +33,8 @@ import java.util.List;
  *       branching. A pending write of the current value becomes done too, because it would change
  *       nothing.
  *   <li><em>Purpose</em>: when an operation completes, the search places a write before it only if
- *       a pending operation needs the write's value. Other writes are hidden or placed later.
+ *       the write helps a pending operation or a crashed cas. Other writes are hidden or placed
+ *       later.
  *   <li><em>Twins</em>: among equal pending operations, only the one that completes first is used.
  *       If a linearization uses the other one first, the two can be swapped, because both are
  *       pending. A crashed operation never completes, so it is used last.
@@ -41,10 +42,10 @@ import java.util.List;
  *       current and that no free, crashed or later operation can produce.
  *   <li><em>Dead values</em>: if no pending or later operation needs the current value or compares
  *       with it, the value is dead. All dead values are treated as the same.
- *   <li><em>Dominance</em>: configuration a makes b redundant if both have the same value, a has
- *       all done and free bits of b, and a used no crashed operation more often. Then a can imitate
- *       every continuation of b. A cas must be done in both configurations or in neither, because
- *       only a cas that is not done can still change the value.
+ *   <li><em>Dominance</em>: configuration X makes configuration Y redundant if both have the same
+ *       value, X has all done and free bits of Y, and X used no crashed operation more often than
+ *       Y. Then X can imitate every continuation of Y. A cas must be done in both configurations or
+ *       in neither, because only a cas that is not done can still change the value.
  *   <li><em>Relaxed</em> (optional): each crashed operation may be used any number of times. This
  *       only allows more orders. So if a relaxed search gets stuck and has dropped no
  *       configuration, the history is not linearizable.
@@ -100,7 +101,7 @@ final class RegisterSearch {
     private final @Nullable IntList[] crashedCasFrom;
     private final @Nullable IntList[] crashedProducers;
 
-    // Slots of the pending operations.
+    // Each pending operation has a slot: the position of its bit in the rows and masks.
     private int words;
     private int[] slotOperation;
     private boolean[] slotUsed;
@@ -590,9 +591,9 @@ final class RegisterSearch {
     }
 
     /**
-     * Returns whether placing a value now helps any operation. Writing the current value again
-     * helps only if two things hold: it hides another write, and a cas expects the value. Without
-     * such a cas, the next write can hide the other write just as well.
+     * Returns whether writing {@code value} now helps any operation. Writing the current value
+     * again helps only if that hides a pending write and a cas expects the value. Without such a
+     * cas, a later write can do the hiding just as well.
      */
     private boolean purposeful(int value, int current, boolean someRefused, int usage) {
         if (value != current) {
@@ -609,7 +610,9 @@ final class RegisterSearch {
         return relaxed || usages.count(usage, crashed) < crashedOperations.get(crashed).length();
     }
 
-    /** Returns whether a pending operation or a crashed cas needs this value. */
+    /**
+     * Returns whether a pending operation needs this value, or an unused crashed cas expects it.
+     */
     private boolean wanted(int value, int usage) {
         for (int w = 0; w < words; w++) {
             if ((needMask[value * words + w] & ~base[1 + w]) != 0) {
@@ -882,9 +885,8 @@ final class RegisterSearch {
     }
 
     /**
-     * Returns the cost of the crashed operations used. Each costs more than any operation that is
-     * not done, because a crashed operation that is used early may be needed later, and no beam
-     * looks that far ahead.
+     * Returns how much the used crashed operations lower the score. The penalty is high, because a
+     * crashed operation that is used now may be needed much later.
      */
     private int scarcity(int usage) {
         return (int) Math.min(1 << 22, 200L * usages.total(usage));

@@ -6,9 +6,10 @@ import java.util.Arrays;
 
 /**
  * A set of rows of longs, in the order in which they were added. A row encodes one configuration of
- * a search. All rows have the same width. The set uses open addressing over one flat array, so it
- * creates no objects per row, and it compares whole rows, not only hashes. Each row may carry the
- * linearization that led to its configuration.
+ * a search: a state, and the pending operations that have already taken effect. All rows have the
+ * same width. The set uses open addressing over one flat array, so it creates no objects per row,
+ * and it compares whole rows, not only hashes. Each row may carry the linearization that led to its
+ * configuration.
  */
 final class RowSet {
     private final int width;

@@ -19,7 +19,8 @@ final class SampleObject {
     private final String kind;
 
     /**
-     * Whether the model is "store", which differs slightly from the model named by {@code kind}.
+     * Whether this object is a key of the model "store". Such a key behaves slightly differently
+     * from the model named by {@code kind}.
      */
     private final boolean stored;
 

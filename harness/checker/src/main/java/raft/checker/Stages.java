@@ -24,7 +24,7 @@ import java.util.Set;
  * operations into stages: groups that must take effect one after another. Reads of equal length
  * share a stage. An addition comes before the first read that shows its element and after the last
  * read that does not. In a list, the reads also give the order of the additions. Additions that no
- * read shows come last or, if they crashed, are left out.
+ * read shows come last, or are left out if their outcome is unknown.
  *
  * <p>Operations of one stage may be in any order that real time allows. So a linearization exists
  * if and only if no operation of a later stage ended before one of an earlier stage began.

@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Gives consecutive numbers to the states and operations that a general search meets. Equal
- * operations form a class and share a number. A step applies an operation to a state. This object
- * caches the result of each step, as the checker Knossos does.
+ * Gives consecutive numbers to the states and operations that a {@link GeneralSearch} or {@link
+ * DepthSearch} meets. Equal operations form a class and share a number. A step applies an operation
+ * to a state. This object caches the result of each step, as the checker Knossos does.
  */
 final class States {
     /** A step that is impossible. */
     static final int NONE = -1;
 
-    /** Added to every remembered step, because {@link LongIntMap} only stores numbers ≥ 0. */
+    /** Added to every cached result, because {@link LongIntMap} only stores numbers ≥ 0. */
     private static final int SHIFT = 1 << 30;
 
     /** Rough memory cost of a state with its table entry, measured for short texts and lists. */
@@ -31,7 +31,7 @@ final class States {
     /** Rough memory cost of each element of a state; every new state copies the elements. */
     private static final int ELEMENT_BYTES = 50;
 
-    /** Number of elements that are copied in about the time of one step of the {@link Meter}. */
+    /** Copying this many elements counts as one unit of work for the {@link Meter}. */
     private static final int ELEMENTS_A_STEP = 16;
 
     /**
@@ -174,9 +174,9 @@ final class States {
     }
 
     /**
-     * Frees memory during a long search. Keeps only the states and classes whose element in {@code
-     * marks} or {@code classMarks} is not 0. Renumbers them, and stores each new number in that
-     * element.
+     * Frees memory during a long search. Keeps only the states and classes whose mark in {@code
+     * marks} or {@code classMarks} is not 0. Renumbers them, and overwrites each of those marks
+     * with the new number.
      */
     void keep(int[] marks, int[] classMarks) {
         List<Operation> oldClasses = List.copyOf(classes);

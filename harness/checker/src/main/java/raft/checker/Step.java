@@ -1,9 +1,9 @@
 package raft.checker;
 
-/** The result of passing one event to a search. */
+/** The result of passing one event to the search for a valid order of the operations. */
 enum Step {
     GOES_ON,
-    /** No order of the operations that the search tried explains the event. */
+    /** None of the orders that the search tried explains the event. */
     STUCK,
     /** The search has used up its {@link Budget}. */
     SPENT

@@ -25,11 +25,11 @@ import java.util.function.LongConsumer;
 /**
  * Checks a history that is larger than memory by reading it several times.
  *
- * <p>The first reading finds the operations that never end. Otherwise the check would wait for them
- * until the end of the file. In the next reading, a {@link LiveChecker} runs a beam search and
- * keeps only what can still matter. If the beam was too narrow, another reading uses a wider one. A
- * violation is explained from the events of the affected {@link Part} (for example, one key), if
- * they fit in memory.
+ * <p>The first reading finds the operations that never end. Without this knowledge, the check would
+ * wait for them until the end of the file. In the next reading, a {@link LiveChecker} runs a beam
+ * search and forgets the operations that it no longer needs. If the beam was too narrow, another
+ * reading uses a wider one. A violation is explained from the events of the affected {@link Part}
+ * (for example, one key), if they fit in memory.
  */
 public final class StreamChecker {
     private static final int NARROWEST = 64;
@@ -53,9 +53,9 @@ public final class StreamChecker {
         /**
          * Passes the header and all events to {@code sink}, in order.
          *
-         * @param watch must be called regularly with the number of bytes read, even while the
-         *     source finds no events. It may stop the reading with an unchecked exception of its
-         *     own
+         * @param watch a callback that the source must call regularly with the number of bytes
+         *     read, even while it finds no events. The callback may throw an unchecked exception to
+         *     stop the reading
          */
         void feed(EventSink sink, LongConsumer watch) throws IOException;
     }
@@ -395,7 +395,10 @@ public final class StreamChecker {
             };
         }
 
-        /** Returns the events in order; empty if the dead end was not reached or saw no value. */
+        /**
+         * Returns the events in order. The list is empty if the reading stopped before the dead
+         * end.
+         */
         List<HistoryEvent> events() {
             List<HistoryEvent> events = new ArrayList<>();
             if (lost == null) {

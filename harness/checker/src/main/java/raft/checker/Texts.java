@@ -20,7 +20,8 @@ import java.util.TreeSet;
  * <p>An append that some get saw becomes a cas. For example, if a get returned "ab", the append of
  * "b" is a cas from "a" to "ab". An append that no get saw becomes a write of a value that no
  * client reads. This is correct because no get can come between that append and the next put or
- * delete. If such an append crashed, it is left out.
+ * delete: such a get would have seen the append. If no get saw an append and its outcome is
+ * unknown, the append is left out.
  *
  * <p>There must be only one way to split an answer into pieces, which are the texts of single puts
  * and appends. So no text that a client appends or puts may be a prefix of another one.

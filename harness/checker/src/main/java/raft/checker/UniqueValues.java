@@ -9,8 +9,9 @@ import java.util.Arrays;
 
 /**
  * Decides whether a register's history is linearizable, provided that every value is written at
- * most once. Apart from refused cas operations (see below), this takes O(n log n) time and needs no
- * search (Gibbons and Korach, <em>Testing shared memories</em>, 1997, extended by cas).
+ * most once. Apart from refused compare-and-set (cas) operations (see below), this takes O(n log n)
+ * time and needs no search. The algorithm is from Gibbons and Korach, <em>Testing shared
+ * memories</em>, 1997. This class adds cas to it.
  *
  * <p><em>Blocks</em>: all operations on a value must be next to each other: its write, its reads,
  * and the cas that replaces it, if there is one. So a write, the chain of cas operations that
@@ -34,10 +35,11 @@ import java.util.Arrays;
  *
  * <p><em>Refused cas operations</em> (those whose comparison failed) are ignored at first. If the
  * other operations already contradict each other, the history is not linearizable. Otherwise, each
- * refused cas must be put where the register does not have the value that it expected. For that,
- * each operation gets the earliest point that the order allows. A refused cas then fits, unless the
- * register had the expected value during its whole interval. If one does not fit, {@link Mending}
- * repairs the order around it. If that fails, there is no verdict and a search must decide.
+ * refused cas must be put where the register does not have the value that it expected. First, the
+ * other operations are put in order, each at its earliest possible time. A refused cas then fits,
+ * unless the register had the expected value from the beginning of the cas to its end. If one does
+ * not fit, {@link Mending} repairs the order around it. If that fails, there is no verdict and a
+ * search must decide.
  */
 final class UniqueValues {
     private static final int NONE = -1;
@@ -46,7 +48,7 @@ final class UniqueValues {
     private final int count;
     private final int valueCount;
 
-    // Indexed by value.
+    // Indexed by value; nextRead and included are indexed by operation.
     private final int[] producer;
     private final int[] consumer;
     private final int[] readFrom;
@@ -335,15 +337,14 @@ final class UniqueValues {
     }
 
     /**
-     * Returns a violation with its culprits. If the first one is NONE, it stands for the initial
-     * value.
+     * Returns a violation with its culprits: the operations that contradict each other. If the
+     * first culprit is NONE, it stands for the initial value.
      */
     private Outcome impossible(Contradiction reason, int... culprits) {
         int at = 0;
         for (int culprit : culprits) {
             if (culprit != NONE) {
-                // If a culprit crashed, report the violation at the last event: the operation that
-                // observed it may end at any time.
+                // A crashed culprit has no end, so report the violation at the last event.
                 int last = part.part().events().length - 1;
                 at = Math.max(at, Math.min(last, part.returns()[culprit]));
             }
@@ -354,8 +355,8 @@ final class UniqueValues {
     // ---- a linearization
 
     /**
-     * Puts each block at its earliest possible point, adds the refused cas operations, and returns
-     * the resulting order. Returns null if a refused cas could not be placed.
+     * Puts each block at its earliest possible point in time, adds the refused cas operations, and
+     * returns the resulting order. Returns null if a refused cas could not be placed.
      */
     private @Nullable Outcome order() {
         int[] forward = forwardBlocks();
@@ -435,8 +436,8 @@ final class UniqueValues {
     }
 
     /**
-     * Returns the order with every refused cas where it fits or, if it fits nowhere, where it
-     * began.
+     * Inserts each refused cas into the order where it fits. A cas that fits nowhere is inserted
+     * where it began.
      */
     private int[] withRefused(int[] order, int[] times, int length) {
         int refusedCount = 0;

@@ -197,8 +197,8 @@ final class Usages {
     }
 
     /**
-     * Estimates the memory of the object, its table entry, its list of chunks and the one chunk
-     * that it does not share.
+     * Estimates the memory of {@code counts}, including its entry in {@link #numbers}, its list of
+     * chunks and the one chunk that it does not share.
      */
     private static long bytes(Counts counts) {
         return 160 + counts.chunks.length * 8L + CHUNK_LENGTH * 4L;

@@ -54,8 +54,8 @@ public sealed interface Verdict {
      * @param completion null if the operation crashed or had not ended at the violation
      * @param words a description such as "read 412 by process 13 returned 3"
      * @param accused whether the summary names the operation as part of the contradiction. If the
-     *     checker knows no such contradiction, it accuses the operation whose answer cannot be
-     *     explained
+     *     checker cannot tell which operations contradict each other, it accuses the first
+     *     operation whose answer cannot be explained
      */
     record Involved(
             HistoryEvent invocation,

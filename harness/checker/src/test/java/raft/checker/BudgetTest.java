@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Tests that a check ends within its time and memory, whatever it is doing at that moment. A {@link
+ * Tests that a check stops when its time or memory runs out, in every phase of the check. A {@link
  * CountingClock} measures the time, so the result does not depend on the machine.
  */
 class BudgetTest {
@@ -36,7 +36,10 @@ class BudgetTest {
      */
     private static final long LOOKS_AFTER_THE_END = 20;
 
-    @ParameterizedTest(name = "{0} clients, {2} values (0: unique), crash share {3}, stale at {4}")
+    @ParameterizedTest(
+            name =
+                    "{0} clients, {2} values (0: unique), crash share {3}, stale read at {4} of the"
+                            + " history (-1: none)")
     @CsvSource({
         "10, 300000, 0, 0.01, -1",
         "10, 300000, 0, 0.01, 0.5",

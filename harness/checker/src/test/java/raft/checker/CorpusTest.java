@@ -44,7 +44,7 @@ class CorpusTest {
     Stream<DynamicTest> explanation() throws IOException {
         List<Path> found = files("bad").filter(file -> Files.exists(beside(file, ".md"))).toList();
         assertThat(found.stream().filter(f -> f.getFileName().toString().startsWith("docker-")))
-                .as("found on containers")
+                .as("violations that were found in Docker runs")
                 .hasSizeGreaterThanOrEqualTo(3);
         return found.stream().map(f -> DynamicTest.dynamicTest(f.toString(), () -> isStillTrue(f)));
     }

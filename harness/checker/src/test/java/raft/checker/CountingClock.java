@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * A clock that moves only when it is read. The checker reads the clock after a fixed number of
- * steps, so a budget of time becomes a budget of steps: it ends at the same step on every machine.
+ * A clock that moves only when it is read. The checker does a fixed number of steps between two
+ * readings, so its time budget runs out at the same step on every machine.
  */
 final class CountingClock implements LongSupplier {
     static final long NANOS_PER_LOOK = 50_000;

@@ -27,8 +27,8 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Checks that the explanations of violations are true, in plain words, and as small as {@link
- * Explainer} can make them.
+ * Checks that the explanations of violations are true, readable, and as small as {@link Explainer}
+ * can make them.
  */
 class ExplanationTest {
     private static final int SHOWN_MOST = 12;

@@ -58,9 +58,10 @@ class FuzzTest {
     }
 
     /**
-     * Reductions are rules that let a search skip orders. Some bugs in them show only with more
-     * open operations than brute force can handle. Here the general search is the reference,
-     * because it uses no reductions for registers.
+     * Reductions are rules that let a search skip orders. Some bugs in them show only in wide
+     * histories, which have more concurrent operations than brute force can handle. So this test
+     * compares the results with those of the general search, which uses no reductions for
+     * registers.
      */
     @Test
     void reducedSearchesAgreeWithTheGeneralOneOnWideHistories() {
@@ -74,8 +75,8 @@ class FuzzTest {
     }
 
     /**
-     * Tests the algorithms that need no search, with more open operations than brute force can
-     * handle.
+     * Tests the algorithms that need no search, with more concurrent operations than brute force
+     * can handle.
      */
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")

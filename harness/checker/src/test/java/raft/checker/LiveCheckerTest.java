@@ -20,7 +20,9 @@ import java.util.SplittableRandom;
 class LiveCheckerTest {
     private static final long MEMORY_BYTES = 256L << 20;
 
-    /** On small histories of every model, every verdict but unknown must agree with brute force. */
+    /**
+     * On small histories of every model, the verdict must agree with brute force or be "unknown".
+     */
     @Test
     void agreesWithBruteForceWhereItIsCertain() {
         for (Model model : Samples.models()) {

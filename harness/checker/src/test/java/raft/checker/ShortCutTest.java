@@ -33,8 +33,8 @@ class ShortCutTest {
     }
 
     /**
-     * The required counts are low: only a third of the samples have unique values, and some of
-     * these have dequeues with an unknown outcome.
+     * The thresholds are low, because a shortcut cannot decide every history. For example, {@link
+     * Queues} needs unique values, and only a third of the samples have them.
      */
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")

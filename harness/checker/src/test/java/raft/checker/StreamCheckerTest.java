@@ -37,7 +37,9 @@ class StreamCheckerTest {
 
     @TempDir private Path folder;
 
-    /** On small histories of every model, every verdict but unknown must agree with brute force. */
+    /**
+     * On small histories of every model, the verdict must be "unknown" or agree with brute force.
+     */
     @Test
     void agreesWithBruteForceWhereItIsCertain() throws IOException {
         for (Model model : Samples.models()) {
@@ -57,8 +59,8 @@ class StreamCheckerTest {
     }
 
     /**
-     * If some operations have an unknown outcome, the checker may accept a refused cas without
-     * checking it. That must not cause wrong verdicts.
+     * If some operations have an unknown outcome, the checker may assume that one of them made a
+     * cas fail. That must not cause wrong verdicts.
      */
     @Test
     void agreesWithTheGeneralSearchOnWideHistoriesWhereItIsCertain() throws IOException {
@@ -82,8 +84,8 @@ class StreamCheckerTest {
     }
 
     /**
-     * With twenty processes and crashes, the beam search gives up sooner or later, whatever its
-     * width. The checker must still find a stale read.
+     * With twenty processes and crashed operations (those with an unknown outcome), the beam search
+     * gives up sooner or later, whatever its width. The checker must still find a stale read.
      */
     @Test
     void findsAStaleReadAmongManyCrashedOperations() throws IOException {
@@ -125,7 +127,9 @@ class StreamCheckerTest {
                     StreamChecker.check(source(history.events()), h -> Models.CAS_REGISTER, meter)
                             .verdict();
             long tookMillis = (threads.getCurrentThreadCpuTime() - start) / 1_000_000;
-            assertThat(tookMillis).as("of %d: %s", millis, verdict).isLessThan(millis + 100);
+            assertThat(tookMillis)
+                    .as("time used of %d ms; verdict: %s", millis, verdict)
+                    .isLessThan(millis + 100);
             if (verdict instanceof Verdict.Unknown unknown) {
                 assertThat(unknown.reason()).contains("the time budget ended");
             }

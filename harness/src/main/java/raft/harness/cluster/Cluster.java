@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A cluster of the system under test. Only the interpreter's thread owns and calls it. No method
- * blocks except {@link #poll}, {@link #healAll} and {@link #close}. A simulated cluster advances
- * its virtual time in {@code poll}.
+ * A cluster of the system under test. Only one thread may call it. No method blocks except {@link
+ * #poll}, {@link #healAll} and {@link #close}. A simulated cluster advances its virtual time in
+ * {@code poll}.
  */
 public interface Cluster extends AutoCloseable {
     /** "docker", "sim", or "bin" for the user's programs. */
@@ -66,8 +66,9 @@ public interface Cluster extends AutoCloseable {
     }
 
     /**
-     * Returns whether the cluster must accept a write after each fault, before the next one begins.
-     * Without this rule, the next fault could get a stuck cluster going again and hide the bug.
+     * Returns whether the cluster must accept a write after each fault, before the next fault
+     * begins. Without this rule, the next fault could get a stuck cluster going again and hide the
+     * bug.
      */
     default boolean mustRecover() {
         return false;

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
  * A cluster that can show the user the internal state of its nodes. This state is not part of a
  * history.
  *
- * <p>Only the thread that owns the cluster may call these methods. No method blocks or fails. If a
- * node does not answer in time, its part of the result says so.
+ * <p>Only the thread that owns the cluster may call these methods. No method blocks or fails, even
+ * if a node does not answer.
  */
 public interface Inspection {
     /**
@@ -28,8 +28,8 @@ public interface Inspection {
     CompletableFuture<List<LogWindow>> logs(long fromIndex, int count, long timeoutMillis);
 
     /**
-     * Returns the new state changes of all nodes, in each node's own order. Nodes that do not
-     * report changes are left out.
+     * Returns the new state changes of all nodes. Each node's changes come oldest first. Nodes that
+     * do not answer or do not report changes are left out.
      *
      * @param after the last known change of each node; for nodes that are not in the map, all
      *     stored changes are returned

@@ -8,7 +8,7 @@ import raft.harness.workload.Retry;
  * A client operation to run.
  *
  * @param process the logical client; it has no other operation in progress
- * @param node the client's own node, which it asks first; from there it follows leader hints
+ * @param node the node that the client is assigned to; the client may also ask other nodes
  * @param timeoutNanos time after which the client stops waiting
  * @param retry what the client does if the outcome of a write is unknown
  */
@@ -22,8 +22,7 @@ public record Invocation(
         Retry retry) {
 
     /**
-     * Creates an operation of a workload. Only writes are retried: a read that got no answer had no
-     * effect.
+     * Creates an operation of a workload. {@code retryWrites} does not apply to reads.
      *
      * @param attemptNanos time after which the client stops waiting for one attempt
      */

@@ -3,7 +3,7 @@ package raft.harness.cluster;
 import java.util.List;
 
 /**
- * A part of one node's log.
+ * A part of one node's Raft log.
  *
  * @param problem why the log is unavailable, or ""
  * @param firstIndex the first index that the node still has; 1 before any compaction

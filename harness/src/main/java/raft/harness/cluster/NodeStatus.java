@@ -11,7 +11,7 @@ import java.util.List;
  * @param role usually "leader", "follower", "candidate" or "pre-candidate"; "" if unknown
  * @param leader the leader according to this node
  * @param voters voters of the committed configuration according to this node; empty if unknown
- * @param clock the clocks of its process, or null if unknown
+ * @param clock the clocks of the node's process, or null if unknown
  * @param json the whole status document, or ""
  */
 public record NodeStatus(

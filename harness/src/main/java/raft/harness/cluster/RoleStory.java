@@ -7,8 +7,8 @@ import java.util.List;
 /** Explains how a node got its role, from the role changes and votes that the nodes reported. */
 public final class RoleStory {
     /**
-     * One sentence, without a full stop, and its time on the clock of the node that reported the
-     * change.
+     * A sentence about a role change or a vote, without a full stop. The time is from the clock of
+     * the node that reported the event.
      */
     public record Line(long millis, String words) {}
 
@@ -17,7 +17,7 @@ public final class RoleStory {
     /**
      * Tells how a node got its current role.
      *
-     * @param changes the changes of all nodes, in each node's own order
+     * @param changes the changes of all nodes; those of each node must be sorted oldest first
      * @return newest first; empty if the node reported no change of its role
      */
     public static List<Line> of(List<Transition> changes, String node) {

@@ -7,9 +7,9 @@ package raft.harness.cluster;
  * @param millis time on the node's clock: UTC, or the virtual time of a simulated cluster
  * @param topic "role", "term", "vote", "log", "commit", "config", "truncate", "snapshot" or "state"
  * @param term the node's term, or 0 if unknown
- * @param value the new role ("down" after a crash; may be "" after a restart), the candidate that
- *     got the vote, the index and term of a new log entry ("17/3"), the commit index, or the first
- *     index that was removed from the log; "" for other topics
+ * @param value depends on the topic. "role": the new role, which is "down" after a crash and may be
+ *     "" after a restart. "vote": the candidate. "log": the new entry's index and term, such as
+ *     "17/3". "commit": the commit index. "truncate": the first removed index. Other topics: ""
  * @param words a short description of the change
  */
 public record Transition(

@@ -19,7 +19,7 @@ final class Compose {
     private static final List<List<String>> NAMES =
             List.of(List.of("docker", "compose"), List.of("docker-compose"));
 
-    /** Lines that only report progress. */
+    /** Progress lines and warnings, which do not explain a failure. */
     private static final Pattern PROGRESS =
             Pattern.compile(
                     " *(Container|Network|Volume|Image|Service) .*"

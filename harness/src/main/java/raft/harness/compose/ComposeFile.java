@@ -28,10 +28,10 @@ import java.util.stream.Stream;
 /**
  * The services of a Compose file: those that are tested, and those that they depend on.
  *
- * <p>Compose itself reads the file, so variables, anchors and included files work. The result is a
- * second file for one run. It differs from the user's only where the lab needs control. For
- * example, each tested service joins the network of its pod, never restarts automatically, and gets
- * new volumes.
+ * <p>Compose itself reads the file, so variables, anchors and included files work. {@link #forRun}
+ * generates a new Compose file for each run. That file differs from the user's only where the lab
+ * needs control. For example, each tested service joins the network of its pod, never restarts
+ * automatically, and gets new volumes.
  */
 final class ComposeFile {
     /**
@@ -348,7 +348,7 @@ final class ComposeFile {
         }
         if (file.get("volumes") instanceof ObjectNode volumes) {
             for (String name : List.copyOf(volumes.propertyNames())) {
-                // No driver and no options: they could point to the user's real data.
+                // Drop the volume's driver and options: they could point to the user's real data.
                 add(
                         volumes.putObject(name).put("name", site.prefix() + "volume-" + name),
                         "labels",

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Asks a node whether it is the leader, as load balancers do: with a URL that answers 200, or with
- * a shell command that ends with exit status 0.
+ * Asks a node whether it is the leader, as load balancers do. The question is a URL or a shell
+ * command. The node is the leader if the URL answers 200, or if the command exits with status 0.
  *
  * <p>{@code {address}} stands for the node's host and port, and {@code {host}} for its host alone.
  */

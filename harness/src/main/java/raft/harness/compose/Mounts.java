@@ -81,8 +81,8 @@ final class Mounts {
 
     private static void copy(String name, Path source, Path copy) throws IOException {
         String advice =
-                "; the lab gives the service a copy to protect the original, but copies only small"
-                        + " files and folders, so mount it read-only (:ro) or use a volume";
+                "; the lab protects writable mounts by copying them, but it can copy only small"
+                        + " files and folders. Mount this path read-only (:ro) or use a volume";
         if (!Files.isDirectory(source) && !Files.isRegularFile(source)) {
             throw new IOException(name + " may write to " + source + advice);
         }

@@ -40,7 +40,7 @@ import java.util.function.Consumer;
  * <p>Methods that start an operation or a fault return at once; the results arrive through {@link
  * #poll}.
  *
- * <p>Any thread may call {@link #close} at any time, for example a shutdown hook.
+ * <p>Any thread, such as a shutdown hook, may call {@link #close} at any time.
  */
 public final class DockerCluster extends ContainerCluster {
     private final Containers containers;

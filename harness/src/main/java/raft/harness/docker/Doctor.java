@@ -27,15 +27,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Checks everything that a cluster of containers needs, by trying it. A list of kernel modules
- * would not be enough: a container may not be allowed to use a listed module, and a module that is
- * not listed may be built in.
+ * Checks what a cluster of containers needs. It tries the fault tools in a real container. A list
+ * of kernel modules would not be enough: a container may not be allowed to use a listed module, and
+ * a module that is not listed may be built in.
  */
 public final class Doctor {
     /** Space for the images, a Java runtime and some runs. A first run writes about half of it. */
     private static final long DISK_BYTES_MIN = 1L << 30;
 
-    /** Usual memory use of five nodes with their pods. Their limits are higher. */
+    /** Usual memory use of a five-node cluster. The containers' memory limits are higher. */
     private static final long MEMORY_BYTES_MIN = 1_500L << 20;
 
     private static final long COMMAND_MILLIS = 10_000;
@@ -75,7 +75,7 @@ public final class Doctor {
      * @param name one word
      * @param needed whether a test on containers needs this check to pass
      * @param found what the check saw
-     * @param remedy the command that fixes it, or "" if nothing needs fixing
+     * @param remedy a command or advice that fixes the problem, or "" if nothing needs fixing
      */
     public record Finding(String name, State state, boolean needed, String found, String remedy) {}
 
@@ -180,7 +180,7 @@ public final class Doctor {
                 "cpu-quota",
                 quota ? State.OK : State.MISSING,
                 false,
-                "CPU limits: " + (quota ? "work" : "the kernel lacks CFS bandwidth control"),
+                "CPU limits: " + (quota ? "supported" : "the kernel lacks CFS bandwidth control"),
                 quota
                         ? ""
                         : "boot a kernel with CONFIG_CFS_BANDWIDTH; otherwise the fault"
@@ -192,11 +192,11 @@ public final class Doctor {
                 false,
                 "memory limits: "
                         + (memory
-                                ? "work"
+                                ? "supported"
                                         + (Boolean.TRUE.equals(info.getSwapLimit())
                                                 ? ", also for swap"
                                                 : ", but not for swap")
-                                : "the kernel does not account for memory"),
+                                : "the kernel's memory accounting is off"),
                 memory
                         ? ""
                         : "boot with cgroup_enable=memory; otherwise the fault resources-memory is"
@@ -442,7 +442,7 @@ public final class Doctor {
                 reason.isEmpty() ? State.OK : State.MISSING,
                 false,
                 "containers with both IPv4 and IPv6: "
-                        + (reason.isEmpty() ? "work" : "unavailable (" + reason + ")"),
+                        + (reason.isEmpty() ? "supported" : "unavailable (" + reason + ")"),
                 reason.isEmpty()
                         ? ""
                         : "sysctl -w net.ipv6.conf.all.disable_ipv6=0; otherwise only IPv4 is"
@@ -477,15 +477,15 @@ public final class Doctor {
                     "freezer",
                     paused ? State.OK : State.MISSING,
                     true,
-                    "process pauses: " + (paused ? "work" : "do not take effect"),
+                    "pausing a container " + (paused ? "works" : "has no effect"),
                     paused ? "" : "mount -t cgroup2 cgroup2 /sys/fs/cgroup, then restart Docker");
         } catch (RuntimeException e) {
             add(
                     "freezer",
                     State.MISSING,
                     true,
-                    "process pauses: " + Engine.rootMessage(e),
-                    "mount -t cgroup2 cgroup2 /sys/fs/cgroup, then docker/engine down and up");
+                    "pausing a container fails: " + Engine.rootMessage(e),
+                    "mount -t cgroup2 cgroup2 /sys/fs/cgroup, then restart Docker");
         }
     }
 

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Access to a cluster of containers that another process started. It can read, write and observe,
- * but not inject faults: only the process that injected a fault knows how to heal it. Closing this
- * object does not stop the cluster.
+ * Access to a cluster of containers that another process started. This object can read, write and
+ * observe, but cannot inject faults: only the process that injected a fault knows how to heal it.
+ * Closing this object does not stop the cluster.
  */
 public final class GuestCluster extends ContainerCluster {
     private final RunningCluster host;

@@ -39,10 +39,7 @@ import java.util.concurrent.ConcurrentMap;
  * Each map operation is atomic, so the server is linearizable and its histories are valid.
  */
 public final class InstantServer implements AutoCloseable {
-    /**
-     * Maximum number of replies that wait for a slow client. Beyond that, the server stops reading
-     * its requests.
-     */
+    /** Maximum number of replies that are queued for one client. */
     private static final int UNTAKEN_ANSWERS_MAX = 1024;
 
     private final ConcurrentMap<Bytes, Bytes> values = new ConcurrentHashMap<>();
@@ -157,7 +154,9 @@ public final class InstantServer implements AutoCloseable {
                 };
         if (result == null) {
             return new Reply.Refused(
-                    Refusal.UNSUPPORTED, null, "This server has registers and nothing else.");
+                    Refusal.UNSUPPORTED,
+                    null,
+                    "This server supports only get, put, cas and delete.");
         }
         return new Reply.Ok(result, 1, ++logIndex);
     }
@@ -191,7 +190,7 @@ public final class InstantServer implements AutoCloseable {
 
         private boolean answerSome() throws IOException {
             while (out.size() < UNTAKEN_ANSWERS_MAX && answerNext()) {
-                // Answer everything that has arrived before writing the first byte.
+                // Only queue the replies here. flush() sends them.
             }
             return !out.isEmpty();
         }

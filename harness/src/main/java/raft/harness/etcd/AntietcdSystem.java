@@ -27,9 +27,10 @@ import java.util.stream.Collectors;
 
 /**
  * antietcd, a small store in JavaScript that speaks a part of etcd's JSON protocol. The nodes run
- * with its settings for strict serializability.
+ * with antietcd's settings for strict serializability.
  *
- * <p>The option {@code version} is a version of the npm package.
+ * <p>{@link #configure} accepts one option, {@code version}, which chooses the version of the npm
+ * package.
  */
 public final class AntietcdSystem implements SystemUnderTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -99,7 +100,7 @@ public final class AntietcdSystem implements SystemUnderTest {
                         cluster,
                         "--data",
                         Placement.DATA_FOLDER + "/data.gz",
-                        // With base64, antietcd 1.3.1 never finds two values equal.
+                        // With base64, a compare-and-set never matches in antietcd 1.3.1.
                         "--use_base64",
                         "0",
                         "--stale_read",

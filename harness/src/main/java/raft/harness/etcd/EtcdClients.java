@@ -146,7 +146,7 @@ final class EtcdClients implements SystemClients {
             case "cas" -> new Call("/v3/kv/txn", transaction(key, invocation.value()).toString());
             default ->
                     throw new IllegalArgumentException(
-                            "the client of etcd has no '" + invocation.f() + "'");
+                            "the etcd client has no operation '" + invocation.f() + "'");
         };
     }
 

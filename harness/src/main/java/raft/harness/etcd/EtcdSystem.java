@@ -130,7 +130,7 @@ public final class EtcdSystem implements SystemUnderTest {
 
     /**
      * Reads the answer of {@code /v3/maintenance/status}. The answer does not say whether a node is
-     * a candidate, so this method assumes that a node without a leader is one.
+     * a candidate, so this method reports every node that knows no leader as a candidate.
      */
     NodeStatus read(String node, int httpStatus, String body) {
         JsonNode json;

@@ -1,7 +1,7 @@
 /**
  * etcd as a system under test. It is installed from Debian's package and used through its JSON
  * gateway. antietcd, another store that speaks etcd's JSON protocol, is tested with the same client
- * code. The package is also an example for adding other systems.
+ * code. This Java package is also an example of how to add another system.
  *
  * <p>This package must not depend on containers or our own node. Start reading at {@link
  * raft.harness.etcd.EtcdSystem}.

@@ -11,9 +11,9 @@ import java.util.function.Supplier;
  * Tracks the nodes whose logs were damaged by a {@link FaultAction.LogDamage} and are not repaired
  * yet.
  *
- * <p>Raft keeps acknowledged entries only while a majority of the voters has them. So this class
- * decides whether one more log may be damaged, and whether the voters may change now. A node counts
- * as damaged until it runs with a repaired log, even if its fault is over. Thread-safe.
+ * <p>Raft can lose acknowledged entries unless a majority of the voters has an intact log. So this
+ * class decides whether one more log may be damaged, and whether the voters may change now. A node
+ * counts as damaged until it runs with a repaired log, even if its fault is over. Thread-safe.
  */
 public final class DamagedLogs {
     /** The reason for skipping a fault that would damage too many logs. */

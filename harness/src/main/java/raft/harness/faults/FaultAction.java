@@ -87,11 +87,11 @@ public sealed interface FaultAction {
 
         @Override
         public String toString() {
-            return "cut and open every " + periodMillis + " ms " + links;
+            return "cut and restore " + links + " every " + periodMillis + " ms";
         }
     }
 
-    /** Affects single packets. Healed by handling all packets normally again. */
+    /** Affects packets without cutting the links. Healed by handling all packets normally again. */
     sealed interface Packets extends FaultAction {
         /** The links whose packets are affected. */
         List<Link> links();
@@ -399,7 +399,8 @@ public sealed interface FaultAction {
     }
 
     /**
-     * Leaves no free space on the disk. Healed by freeing the space and starting nodes that ended.
+     * Leaves no free space on the disk. Healed by freeing the space and starting nodes that are not
+     * running.
      */
     record FullDisk(List<String> nodes) implements Disk {
         public FullDisk {
@@ -428,7 +429,7 @@ public sealed interface FaultAction {
 
     /**
      * Makes writes and syncs fail with EIO. Healed by repairing the disk and starting nodes that
-     * ended.
+     * are not running.
      */
     record DiskErrors(List<String> nodes) implements Disk {
         public DiskErrors {
@@ -444,7 +445,7 @@ public sealed interface FaultAction {
     /**
      * Makes the next sync of each node fail once. The data that it should have made durable is
      * lost. As on Linux, later syncs succeed although the data is gone. A correct node therefore
-     * stops instead of retrying. Healed by starting nodes that ended.
+     * stops instead of retrying. Healed by starting nodes that are not running.
      */
     record FailedSync(List<String> nodes) implements Disk {
         public FailedSync {

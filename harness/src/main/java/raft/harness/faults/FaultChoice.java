@@ -29,9 +29,9 @@ public record FaultChoice(List<Request> requests) {
      *
      * @param label the name that the user wrote, for example "partition" or "clock-jump"
      * @param kinds the kinds from which a plan may choose
-     * @param recipes the recipes from which a plan may choose, in their usual order
-     * @param insisted whether the run lacks evidence if the cluster skips every fault of this
-     *     request. This is false for "all", which means everything that the cluster supports
+     * @param recipes the recipes from which a plan may choose
+     * @param insisted if true, a run that skips every fault of this request ends with "not enough
+     *     evidence". This is false for "all", which means everything that the cluster supports
      */
     public record Request(
             String label, Set<FaultKind> kinds, List<Recipe> recipes, boolean insisted) {
@@ -121,8 +121,8 @@ public record FaultChoice(List<Request> requests) {
     }
 
     /**
-     * Reads the command line's form: families, kinds and recipes separated by commas, {@code none},
-     * or {@code all}.
+     * Parses the value of {@code --faults}: families, kinds and recipes separated by commas, {@code
+     * none}, or {@code all}.
      *
      * @throws IllegalArgumentException if a name is unknown; the message suggests valid names
      */
@@ -228,9 +228,9 @@ public record FaultChoice(List<Request> requests) {
     }
 
     /**
-     * Removes the kinds that a cluster does not support, and the recipes that need them. If nothing
-     * of a request is left, the request is removed, unless it is {@link Request#insisted}. Then it
-     * stays unchanged, so that the run reports its fault as skipped.
+     * Removes the kinds that a cluster does not support, and the recipes that need them. A request
+     * that would become empty is removed. But if that request is {@link Request#insisted}, it stays
+     * unchanged, so that the run reports its fault as skipped.
      */
     public FaultChoice within(Collection<FaultKind> impossible) {
         List<Request> left = new ArrayList<>();

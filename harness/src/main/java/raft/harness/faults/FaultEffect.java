@@ -18,7 +18,9 @@ public record FaultEffect(String action) {
         return action.startsWith("cut [") && names(from, to);
     }
 
-    /** Whether some messages from one node to another are lost, late or damaged. */
+    /**
+     * Whether the fault affects a link in another way than {@link #cuts}, for example with delays.
+     */
     public boolean disturbs(String from, String to) {
         return !action.startsWith("cut [") && names(from, to);
     }
@@ -33,7 +35,9 @@ public record FaultEffect(String action) {
         return false;
     }
 
-    /** Returns "killed", "stopped" or "paused" if the fault keeps the node from running, or "". */
+    /**
+     * Returns "killed", "stopped" or "paused" if the action does that to the node, otherwise "".
+     */
     public String holds(String node) {
         Matcher nodes = NODES.matcher(action);
         boolean named = nodes.find() && List.of(nodes.group(1).split(", ")).contains(node);

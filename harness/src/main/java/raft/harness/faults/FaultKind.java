@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * Every kind of fault. A kind is a pure function that turns the members, the leader, the committed
  * voters and the value of its {@link Parameter} into a {@link FaultAction}.
  *
- * <p>The members come in a random order that is stored in the plan, so "a random minority" means
- * the same nodes whenever the plan is replayed. Kinds that target the leader wait until a leader is
+ * <p>The fault plan stores a random order of the members. So a kind that picks random nodes picks
+ * the same ones whenever the plan is replayed. Kinds that target the leader wait until a leader is
  * elected. A program under test may never report a leader; then these kinds use the first node of
  * the order. Minorities and majorities are counted among the committed voters if these are known.
  * In a partition, members that do not vote stay with the voters that were not selected.
@@ -43,7 +43,7 @@ public enum FaultKind {
             Family.PARTITION,
             Target.ANY,
             among -> among.split(Math.max(1, (among.voterCount() - 1) / 3))),
-    /** Every node hears a majority, but no two hear the same one. */
+    /** Every node hears a majority, but no two nodes hear the same majority. */
     PARTITION_MAJORITIES_RING(Family.PARTITION, Target.ANY, Among::ring),
     /** Two halves that are connected only through one node. */
     PARTITION_BRIDGE(Family.PARTITION, Target.ANY, Among::bridge),
@@ -155,7 +155,7 @@ public enum FaultKind {
             (among, number) ->
                     new FaultAction.PacketCorruption(among.allLinks(), Math.toIntExact(number))),
 
-    // ---- Disks. DamagedLogs keeps a majority of the logs intact. ----
+    // ---- Disks. The class DamagedLogs keeps a majority of the logs intact. ----
 
     DISK_BIT_FLIP(Family.DISK, Target.ANY, among -> new FaultAction.BitFlip(among.first())),
     /** One bit of the last record is flipped, or the end of the log is overwritten with zeros. */
@@ -221,7 +221,7 @@ public enum FaultKind {
             Parameter.of("headroomMegabytes", 0, 4_096, 8, 2, 32),
             (among, number) -> new FaultAction.MemoryLimit(among.first(), number << 20)),
 
-    // ---- Membership. Only one voter at a time changes, so that an existing quorum survives. ----
+    // ---- Membership. Voters are added or removed one at a time, to keep a quorum. ----
 
     MEMBERSHIP_GROW(Family.MEMBERSHIP, Target.ANY, Among::grow),
     MEMBERSHIP_SHRINK(
@@ -355,7 +355,10 @@ public enum FaultKind {
                 || this == RESTART_ROLLING;
     }
 
-    /** Returns the action for this kind's default {@link #target()}. */
+    /**
+     * Returns the action for the current state of the cluster, using this kind's default {@link
+     * #target()}.
+     */
     public FaultAction resolve(List<String> order, View view, Map<String, Long> parameters) {
         return resolve(target, order, view, parameters);
     }

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
  * <p>A slot holds either a {@link Recipe} (a predefined sequence of faults) or one fault. That
  * fault sometimes overlaps with a fault of another request. If a request has both single faults and
  * recipes, its first slot gets a single fault, and most of its later slots get a recipe. Faults
- * that target the leader are chosen most often, because isolated and paused leaders found the most
- * real bugs.
+ * that target the leader are chosen more often than others, because isolating or pausing the leader
+ * has exposed the most real bugs.
  */
 public record FaultPlan(List<PlannedFault> faults) {
     public static final FaultPlan NONE = new FaultPlan(List.of());
@@ -58,7 +58,7 @@ public record FaultPlan(List<PlannedFault> faults) {
                                     + fault.id()
                                     + " waits for '"
                                     + trigger
-                                    + "', but the plan has no other fault "
+                                    + "', but the plan has no other fault with id "
                                     + id);
                 }
             }
@@ -131,7 +131,9 @@ public record FaultPlan(List<PlannedFault> faults) {
                         .toList());
     }
 
-    /** Like {@link #generate(long, List, FaultChoice, long)}, for whole families. */
+    /**
+     * Like {@link #generate(long, List, FaultChoice, long)}, with all faults of the given families.
+     */
     public static FaultPlan generate(
             long seed, List<String> nodes, Collection<Family> families, long runMillis) {
         return generate(seed, nodes, FaultChoice.of(families), runMillis);

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes a fault and its evidence readable. Lists of links are shortened to groups of nodes ("n3 <->
- * n1,n2"). Lines that differ only in names and numbers are merged.
+ * Makes a fault and its evidence readable. A list of links, such as "n1->n2, n1->n4", is shortened
+ * to groups of nodes: "n1 -> n2,n4". Lines that differ only in names and numbers are merged.
  */
 public final class FaultWords {
     private static final Pattern LINKS = Pattern.compile("\\[?\\w+->\\w+(?:, \\w+->\\w+)+\\]?");

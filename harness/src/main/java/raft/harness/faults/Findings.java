@@ -27,17 +27,17 @@ public final class Findings {
     }
 
     /**
-     * Combines the outcomes of a fault that can be proven only on active nodes. For example, a
-     * follower without a leader may write nothing to its faulty disk. The fault counts as proven if
-     * it is proven on at least one node and was skipped on none.
+     * Combines the outcomes of a fault that can be proven only on nodes that run into it. For
+     * example, a follower without a leader may write nothing to its faulty disk. The fault counts
+     * as proven if it is proven on at least one node and was skipped on none.
      */
     public static FaultOutcome onSome(List<FaultOutcome> parts) {
         return provenBeside(Status.INDETERMINATE, parts);
     }
 
     /**
-     * Combines outcomes of healing. The fault is gone if each node either healed it or did not have
-     * it. For example, a pause skips a node that is already dead.
+     * Combines outcomes of healing. Nodes that had nothing to heal are ignored if other nodes were
+     * healed. For example, a node that was already dead was never paused.
      */
     public static FaultOutcome gone(List<FaultOutcome> parts) {
         return provenBeside(Status.SKIPPED, parts);

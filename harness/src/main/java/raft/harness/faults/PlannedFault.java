@@ -14,11 +14,11 @@ import java.util.TreeMap;
  *
  * @param id unique in the plan, ≥ 1
  * @param target the node that the fault prefers when it picks its nodes
- * @param trigger the event that starts it
+ * @param trigger the event that starts the fault
  * @param startMillis start time since the workload began; with a trigger, the earliest start
- * @param until the event that ends it
- * @param endMillis when it is healed, greater than startMillis; with {@code until}, the earliest
- *     end. If a trigger delays the start, the end is delayed by the same time
+ * @param until the event that ends the fault
+ * @param endMillis when the fault is healed, greater than startMillis; with {@code until}, the
+ *     earliest end. If a trigger delays the start, the end is delayed by the same time
  * @param order the members in random order (see {@link FaultKind}); may also include the spare node
  *     ({@link FaultPlan#spareBeside})
  * @param parameters every parameter of the kind, by name
@@ -84,7 +84,7 @@ public record PlannedFault(
         return with(target, trigger, newStartMillis, until, newEndMillis, order);
     }
 
-    /** Returns the same fault for other members. */
+    /** Returns the same fault with another {@link #order}. */
     public PlannedFault among(List<String> newOrder) {
         return with(target, trigger, startMillis, until, endMillis, newOrder);
     }

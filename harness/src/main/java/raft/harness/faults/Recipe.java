@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A sequence of faults that has revealed real bugs. Random faults rarely form such a sequence.
+ * A fixed sequence of faults. Some bugs need such a sequence, and random faults rarely form it.
  *
  * <p>A recipe becomes a few planned faults with targets and triggers. So the plan shows every step,
  * a replay repeats them, and users can write their own sequences.
@@ -38,7 +38,7 @@ public enum Recipe {
             Family.KILL, step(FaultKind.DISK_LOST_WRITES_ALL, "write-acknowledged", 0, "time", 15)),
     /** As {@link #PARTITION_STALE_LEADER}, but the nodes are frozen. */
     PAUSE_STALE_LEADER(Family.PAUSE, staleLeader(FaultKind.PAUSE_ONE, FaultKind.PAUSE_LEADER)),
-    /** The leader is frozen until another one was elected, so its lease has expired. */
+    /** The leader is frozen until another one is elected. By then, the old lease has expired. */
     PAUSE_PAST_LEASE(Family.PAUSE, step(FaultKind.PAUSE_LEADER, "time", 0, "leader-elected", 50)),
 
     /**
@@ -132,8 +132,8 @@ public enum Recipe {
     }
 
     /**
-     * Returns whether this recipe looks for beginners' mistakes. Choosing its family includes such
-     * a recipe only in runs with {@code --bin}, see {@link FaultChoice#forPrograms}.
+     * Returns whether this recipe looks for beginners' mistakes. A family includes such a recipe
+     * only in runs with {@code --bin}; see {@link FaultChoice#forPrograms}.
      */
     public boolean isForPrograms() {
         return this == PARTITION_LEADER_CHASE || this == PACKETS_DUPLICATE_VOTES;
@@ -158,9 +158,9 @@ public enum Recipe {
     /**
      * Returns the faults of this recipe.
      *
-     * @param firstId id of the first fault; the others follow
-     * @param startMillis when it begins
-     * @param lengthMillis how long it takes if no event delays it
+     * @param firstId id of the first fault; the others get the next ids
+     * @param startMillis when the recipe begins
+     * @param lengthMillis how long the recipe takes if no event delays it
      * @param order all members, in random order
      */
     public List<PlannedFault> faults(

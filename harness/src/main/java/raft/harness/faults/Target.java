@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * stopped, paused or removed it, or cut it off from the majority.
  */
 public enum Target {
-    /** The first node in the plan's random order. */
+    /** A random node: the first one in {@link PlannedFault#order}. */
     ANY,
     LEADER,
     NOT_LEADER,
@@ -27,8 +27,9 @@ public enum Target {
     public static final int DRAWN = 9;
 
     /**
-     * Returns a random target for a generated plan. In a third of the cases, {@link #ANY} is
-     * replaced by a target that depends on the state of the cluster.
+     * Picks the target of a fault in a generated plan. This is usually the target of {@code kind}.
+     * If that is {@link #ANY}, one fault in three gets a target that depends on the cluster's
+     * state.
      *
      * @param number a random number from 0 to {@link #DRAWN} - 1
      */

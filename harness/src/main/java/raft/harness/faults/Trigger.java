@@ -146,7 +146,7 @@ public sealed interface Trigger {
                 "unknown trigger '"
                         + text
                         + "'; choose from time, leader-elected, write-acknowledged, log-index N,"
-                        + " log-line TEXT, and fault N followed by "
+                        + " log-line TEXT, and fault N followed by one of "
                         + String.join(", ", stages()));
     }
 

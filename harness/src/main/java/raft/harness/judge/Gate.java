@@ -28,17 +28,17 @@ public record Gate(String name, boolean passed, String words) {
      * Minimum share of operations that the system must have decided: they succeeded, or their
      * comparison failed. Below this share, the run hardly shows how the system behaves.
      *
-     * <p>Generated fault plans leave some time without faults. With them, correct systems have
-     * always reached at least 40 %. If a plan prevents a majority nearly all the time, even a
-     * correct system fails this gate.
+     * <p>Generated fault plans leave some time without faults. With such plans, correct systems
+     * have always decided at least 40 % of the operations. If a plan prevents a majority nearly all
+     * the time, even a correct system fails this gate.
      */
     private static final double DECIDED_SHARE_MIN = 0.1;
 
     private static final double OVERLAP_SHARE_MIN = 0.05;
 
     /**
-     * After a fault that keeps the leader out of action this long, the nodes must have elected
-     * another one. This is six times the default election timeout.
+     * If some faults disable the leader for this long, at least one of them must lead to a new
+     * leader. This is six times the default election timeout.
      */
     private static final long LEADER_FAULT_MILLIS_MIN = 3_000;
 
@@ -54,9 +54,9 @@ public record Gate(String name, boolean passed, String words) {
      *     share of each must have received a definite answer.
      * @param planGiven whether the user chose the fault plan. If so, each of its faults must have
      *     started.
-     * @param choice the requested kinds of faults. For each, the lab must have seen at least one
-     *     fault take effect, unless the cluster skipped that kind and the user did not name it. The
-     *     lab must also have seen every fault end.
+     * @param choice the requested kinds of faults. The lab must have seen each kind take effect at
+     *     least once. If the user chose "all", the cluster may skip a kind. The lab must also have
+     *     seen every fault end.
      * @param ratePerSecond the requested rate, or 0 to skip the gates for rate and overlap
      * @param concurrency number of client processes; a single one cannot overlap with another
      * @param nodeCount number of nodes; with a single one the leader cannot change

@@ -22,12 +22,12 @@ public record Judgment(Outcome outcome, String rule, String words, long millis) 
     /** The rule that no node may crash, or stop because it found a bug in itself. */
     public static final String CRASH = "crash";
 
-    /** The rule that no node may log a line that the user counts as a failure. */
+    /** The rule that no node may log a line that matches {@code --log-failure}. */
     public static final String LOG_LINE = "log line";
 
     /**
-     * The rule that the cluster must make progress. Names of other rules about progress begin with
-     * this word.
+     * The rule that the cluster must make progress. The names of other rules about progress also
+     * begin with "liveness".
      */
     public static final String LIVENESS = "liveness";
 

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 public final class NodeLogs {
     /**
      * Matches the first line of a crash report from our node or from a program in Java, Go, Rust,
-     * Python or C. Our node logs something else when its disk fails or its memory runs out, because
-     * that is not a bug.
+     * Python or C. It does not match when our node stops because its disk fails or its memory runs
+     * out. These are not bugs.
      */
     private static final Pattern LAST_WORDS =
             Pattern.compile(
@@ -81,8 +81,8 @@ public final class NodeLogs {
                         Matcher words = LAST_WORDS.matcher(line);
                         if (words.find()) {
                             crashes.add(node + " " + cut(words.group()));
-                            // Our node names the broken rule in the same line. Other programs often
-                            // name the cause in the next line.
+                            // Our node names the cause in the same line. Other programs often name
+                            // it in the next line.
                             causeFollows[0] = !words.group().startsWith("stopped by a bug");
                         } else if (causeFollows[0]) {
                             crashes.set(crashes.size() - 1, crashes.getLast() + " | " + cut(line));

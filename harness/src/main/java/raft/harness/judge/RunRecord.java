@@ -23,8 +23,7 @@ import java.util.function.Predicate;
 /**
  * What the interpreter saw during a run. The verdict is based on this evidence.
  *
- * <p>This object belongs to the interpreter's thread. Its size does not depend on the number of
- * operations; only faults and changes of leader add records.
+ * <p>This object belongs to the interpreter's thread. It counts operations but does not store them.
  */
 public final class RunRecord {
     /**
@@ -193,8 +192,8 @@ public final class RunRecord {
     }
 
     /**
-     * Returns whether the system decided the operation. A failed comparison counts: the system has
-     * looked at the value.
+     * Returns whether the system decided the operation: it succeeded, or it failed only because a
+     * comparison found a different value.
      */
     public static boolean isDecided(HistoryEvent event) {
         return event.type() == Type.OK
@@ -332,7 +331,7 @@ public final class RunRecord {
         return counts;
     }
 
-    /** Returns how often each error occurred, by outcome and error. */
+    /** Returns how often each error occurred. A key looks like "info: timeout". */
     public Map<String, Long> errors() {
         return errors;
     }
@@ -365,8 +364,8 @@ public final class RunRecord {
     }
 
     /**
-     * Returns how many of the workload's operations {@code f} the system decided: they succeeded,
-     * or a comparison failed. The others were refused, were lost or never reached the system.
+     * Returns how many of the workload's operations of kind {@code f} were {@linkplain #isDecided
+     * decided}.
      */
     long decided(String f) {
         return decidedCounts.getOrDefault(f, 0L);
@@ -377,7 +376,10 @@ public final class RunRecord {
         return workloadCounts.getOrDefault(f, 0L);
     }
 
-    /** Returns the number of operations that the workload started, without the final phase. */
+    /**
+     * Returns the number of operations that the workload started. The final phase, which reads all
+     * keys at the end of the run, is not counted.
+     */
     public long workloadInvokedCount() {
         return workloadInvokedCount;
     }

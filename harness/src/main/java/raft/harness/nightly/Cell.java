@@ -18,8 +18,8 @@ public record Cell(String workload, String faults, String cluster, int nodes) {
     }
 
     /**
-     * Returns all combinations, ordered so that a night covers as many different pairs of values as
-     * possible, even if it ends early.
+     * Returns all combinations, ordered so that a nightly run covers many different pairs of values
+     * even if it ends early.
      *
      * <p>A pair is, for example, one workload with one fault family. The next cell is always the
      * one whose values and pairs of values occurred least so far. The order depends only on the
@@ -80,7 +80,10 @@ public record Cell(String workload, String faults, String cluster, int nodes) {
         return pairs;
     }
 
-    /** Returns a seed for a cell and round. It is the same on every machine and after a resume. */
+    /**
+     * Returns this cell's seed for one round (one pass through the matrix). The seed depends only
+     * on the cell and the arguments.
+     */
     public long seed(long nightSeed, int round) {
         long mixed = nightSeed * 0x9e3779b97f4a7c15L + id().hashCode() * 31L + round;
         mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;

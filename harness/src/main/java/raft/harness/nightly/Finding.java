@@ -54,7 +54,7 @@ record Finding(String combination, String finding) {
         return found;
     }
 
-    /** Groups the tests that failed by their failure. New failures come first. */
+    /** Returns each failure with the tests that found it. New failures come first. */
     static Map<Finding, List<NightRun>> byFailure(List<NightRun> runs) {
         Map<Finding, List<NightRun>> found = new LinkedHashMap<>();
         for (boolean known : new boolean[] {false, true}) {

@@ -10,15 +10,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reports a night to GitHub Actions: an annotation for each failure, and a job summary.
+ * Reports the results of the nightly tests to GitHub Actions: an annotation for each failure, and a
+ * job summary.
  *
- * <p>GitHub shows only the first ten annotations of a step. So new failures come before known ones.
+ * <p>GitHub shows only the first ten annotations of a step. So new failures come before those that
+ * an earlier night already found.
  */
 public final class GitHubActions {
     private GitHubActions() {}
 
     /**
-     * Reports a night, or does nothing if this process does not run in GitHub Actions.
+     * Reports one night's results. Does nothing if this process does not run in GitHub Actions.
      *
      * @param environment the environment variables
      * @param root the folder of all runs
@@ -33,7 +35,8 @@ public final class GitHubActions {
         }
         Path night = root.resolve("nightly").resolve(summary.night());
         Map<Finding, List<NightRun>> failures = Finding.byFailure(NightFolder.at(night).done());
-        summary.problems().forEach(problem -> annotate(out, "Problem of the night", problem));
+        summary.problems()
+                .forEach(problem -> annotate(out, "Problem in the nightly tests", problem));
         failures.forEach(
                 (failure, runs) ->
                         annotate(

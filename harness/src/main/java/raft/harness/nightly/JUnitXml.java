@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the results of a night as JUnit XML for CI.
+ * Writes the results of a nightly run as JUnit XML for CI.
  *
  * <p>Each combination of workload, faults and cluster ({@link Cell}) is one test case. It has the
  * same name every night, so that CI can show its history. The test case reports the combination's

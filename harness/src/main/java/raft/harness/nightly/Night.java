@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * Runs one night of tests.
  *
  * <p>The canaries (planted bugs that must be found) run first. Then the whole test matrix (all
- * {@link Cell cells}) runs again and again, with new seeds in each round, until the budget is
+ * {@link Cell cells}) runs again and again, with new seeds in each round, until the time budget is
  * spent. A test that crashes, hangs or cannot start counts as an error, and the night continues.
  * Every result is saved immediately, so a night that was killed can be resumed. Before each test,
  * the HTML page with the night's results is updated.
@@ -36,7 +36,7 @@ public final class Night {
 
     private static final Pattern SCORE = Pattern.compile("score: (\\d+) of (\\d+) bugs caught");
 
-    /** Starts a command of this program in a separate process. */
+    /** Runs a {@code ./raft} command in a separate process. */
     @FunctionalInterface
     public interface Launcher {
         /**
@@ -62,7 +62,7 @@ public final class Night {
         void begins(Path folder, boolean resumed);
 
         /**
-         * Receives the step that starts now.
+         * Receives the test or measurement that starts now.
          *
          * @param soFar the results so far; they decide the exit status if the night is stopped
          */
@@ -79,7 +79,7 @@ public final class Night {
      * What a night is doing.
      *
      * @param expectedSeconds expected duration, estimated from similar tests of this night
-     * @param leftSeconds the rest of the budget
+     * @param leftSeconds the remaining time of the night
      */
     public record Now(String test, Instant since, double expectedSeconds, double leftSeconds) {
         @Override
@@ -253,7 +253,7 @@ public final class Night {
 
     private static String lastLine(Path log) {
         try {
-            // Skip the hint about --help: it is not the reason.
+            // Skip the hint about --help: it does not say why the test failed.
             List<String> lines =
                     Files.readAllLines(log, java.nio.charset.StandardCharsets.ISO_8859_1).stream()
                             .filter(line -> !line.endsWith(" --help' shows all options"))

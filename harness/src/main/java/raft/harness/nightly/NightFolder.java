@@ -28,9 +28,9 @@ import java.util.stream.Stream;
  * The folder of a night (one nightly series of tests): {@code <root>/nightly/<UTC
  * time>[-shard-i-of-n]/}.
  *
- * <p>It contains night.json, runs/, logs/ and progress.jsonl, which has one line for each finished
- * test. summary.json, junit.xml and index.html have the results so far, and are replaced before
- * each test and at the end.
+ * <p>It contains the options in night.json, and the folders runs/ and logs/. The file
+ * progress.jsonl has one line for each finished test. The files summary.json, junit.xml and
+ * index.html have the results so far, and are replaced before each test and at the end.
  */
 public final class NightFolder {
     private static final DateTimeFormatter TIME =
@@ -39,7 +39,7 @@ public final class NightFolder {
     /** How long after its last test an interrupted night can still be resumed. */
     private static final Duration RESUMABLE = Duration.ofHours(12);
 
-    /** Reads files of other versions, which may have more or fewer fields. */
+    /** Can also read files from other versions of the lab, which may have more or fewer fields. */
     static final JsonMapper JSON =
             JsonMapper.builder()
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -69,7 +69,7 @@ public final class NightFolder {
     }
 
     /**
-     * Returns the newest night with the same options that can be resumed, or null.
+     * Returns the newest night that has the same options and can be resumed, or null.
      *
      * @throws IOException if the folder cannot be listed
      */

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * counts once, with its worst result. So a repeated shard can never hide a failure.
  */
 public final class NightMerge {
-    /** A test, and the night's folder that contains its files. */
+    /** A test, and the folder of the shard that ran it. */
     private record Source(NightRun run, NightFolder folder) {}
 
     private NightMerge() {}
@@ -78,8 +78,8 @@ public final class NightMerge {
     }
 
     /**
-     * A test that did not pass is worse than one that passed. This includes a canary (a test with a
-     * planted bug) that missed its bug.
+     * A test that did not pass is worse than one that passed. A canary (a test with a planted bug)
+     * does not pass if it misses its bug.
      */
     private static boolean isWorse(NightRun run, NightRun other) {
         return run.passed() != other.passed()

@@ -8,9 +8,9 @@ import java.util.List;
  * The options of a night (one nightly run), saved in night.json. An unfinished night is resumed
  * only if it is started again with the same options.
  *
- * @param matrix all combinations of workload, faults, cluster and node count, including those of
- *     the other shards
- * @param budgetMillis no test starts after the tests have taken this long in total
+ * @param matrix all combinations of workload, faults, cluster and node count, including those that
+ *     other machines test
+ * @param budgetMillis no further combination is tested once all tests together have taken this long
  * @param timeMillis how long clients send requests in each test
  * @param rate operations started per second
  * @param seed seed of the night; 0 derives one from the start time

@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The HTML page of a night. The most important parts come first: the result in one line, the
- * failures, and a matrix with the result of each combination of workload, faults and cluster.
+ * The HTML page of a night (one nightly run of many tests). The most important parts come first:
+ * the result in one line, the failures, and a matrix with the result of each combination of
+ * workload, faults and cluster.
  */
 public final class NightPage {
     private static final int NIGHTS_COMPARED = 60;
@@ -63,7 +64,7 @@ public final class NightPage {
         for (Path night : NightFolder.nights(root)) {
             try {
                 NightSummary summary = NightFolder.at(night).summary();
-                // A summary of an older version does not say how many combinations there were.
+                // Skip summaries in an older format, which lack the number of combinations.
                 if (summary.combinations() > 0) {
                     found.add(summary);
                 }
@@ -82,8 +83,8 @@ public final class NightPage {
         if (now != null) {
             notice(
                     String.format(
-                            "%s (started at %s UTC). Reload this page to see more. If that"
-                                    + " start was long ago, the night was interrupted.",
+                            "%s (started at %s UTC). Reload this page to see more. If this"
+                                    + " test started long ago, the night was interrupted.",
                             now, now.since().toString().substring(11, 16)));
         }
         summary.problems().forEach(this::notice);
@@ -171,7 +172,10 @@ public final class NightPage {
         body.append("</details></section>");
     }
 
-    /** Adds tests of one combination that did not pass. Shows only the reason of the first test. */
+    /**
+     * Adds a group of tests that did not pass, all from one combination. Shows the reason only for
+     * the first test.
+     */
     private void finding(String title, List<NightRun> same) {
         NightRun first = same.getFirst();
         body.append("<div class=\"finding\"><h3>").append(Html.verdict(first.verdict(), true));
@@ -313,7 +317,8 @@ public final class NightPage {
         body.append("<section id=\"all\"><h2>All tests</h2><div class=\"scroll\">");
         body.append("<table class=\"stack\"><thead><tr><th>test</th><th>verdict</th>");
         body.append("<th class=\"num\">seed</th><th class=\"num\">operations</th>");
-        body.append("<th class=\"num\">ok per second</th><th class=\"num\">longest gap</th></tr>");
+        body.append(
+                "<th class=\"num\">ok per second</th><th class=\"num\">longest outage</th></tr>");
         body.append("</thead><tbody>");
         for (NightRun run : runs) {
             String href = page(run);
@@ -328,7 +333,7 @@ public final class NightPage {
                             "</td><td class=\"num\" data-l=\"seed\">%d</td>"
                                     + "<td class=\"num\" data-l=\"operations\">%,d</td>"
                                     + "<td class=\"num\" data-l=\"ok per second\">%.0f</td>"
-                                    + "<td class=\"num\" data-l=\"longest gap\">%s</td></tr>",
+                                    + "<td class=\"num\" data-l=\"longest outage\">%s</td></tr>",
                             run.seed(),
                             run.operations(),
                             run.throughput(),
@@ -342,7 +347,10 @@ public final class NightPage {
         body.append("</tbody></table></div></section>");
     }
 
-    /** Returns a test's verdict as HTML. A canary shows whether its bug was found. */
+    /**
+     * Returns a test's verdict as HTML. For a canary (a test with a planted bug), the verdict says
+     * whether the bug was found.
+     */
     private static String verdict(NightRun run) {
         if (!run.isCanary()) {
             return Html.verdict(run.verdict(), true);

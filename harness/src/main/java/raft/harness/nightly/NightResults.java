@@ -22,10 +22,10 @@ final class NightResults {
     private final NightFolder folder;
     private final List<NightRun> runs;
 
-    /** Problems that belong to no single test, for example a missing detection score. */
+    /** Problems that belong to no single test, for example a failure of 'sim score'. */
     final List<String> problems = new ArrayList<>();
 
-    /** Shards of a merged night whose results are missing or incomplete. */
+    /** If the night was split among machines: the parts with missing or incomplete results. */
     final List<Shard> missing = new ArrayList<>();
 
     /** How many planted bugs the simulation found, and how many there were. */
@@ -123,8 +123,8 @@ final class NightResults {
                             .orElseThrow();
             all.add(
                     String.format(
-                            "The planted bug %s was not found, so do not trust valid results from"
-                                    + " the cluster '%s'. To see why: %s",
+                            "The planted bug %s was not found, so do not trust the verdict 'valid'"
+                                    + " on the cluster '%s'. To see why: %s",
                             canary.bug(), canary.cluster(), last.explain()));
         }
         String name = folder.path().getFileName().toString();

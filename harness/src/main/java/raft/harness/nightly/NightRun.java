@@ -19,14 +19,14 @@ import java.util.List;
  * @param operations number of operations that clients started
  * @param seconds duration of the run, not counting the cluster's start and the check of the history
  * @param run the run's folder, or "" if there is none
- * @param cell the {@link Cell#id}; for a canary, a name such as "canary, docker"
+ * @param cell the {@link Cell#id}; for a test with a planted bug, a name such as "canary, docker"
  * @param plantedBug the bug that this test must find, which makes the test a canary; null for a
  *     normal test
  * @param wallSeconds duration of the whole test
  * @param throughput successes per second
  * @param longestUnavailableMillis longest time between two successes, -1 if unknown
  * @param explanation explanation of a violation, otherwise null
- * @param reasons the reasons for the verdict, including failed gates
+ * @param reasons the reasons for the verdict
  * @param known whether an earlier night had the same failure; see {@link Finding}
  * @param repeat the exact command that repeats the test
  * @param explain the command that explains the verdict
@@ -76,8 +76,8 @@ public record NightRun(
     }
 
     /**
-     * Returns the first test with the worst result. For a canary, a test that found the bug counts
-     * as the worst.
+     * Returns the first test with the worst verdict. A violation is the worst, even if a canary was
+     * meant to find it.
      */
     static NightRun worst(List<NightRun> runs) {
         return Collections.max(runs, Comparator.comparing(run -> Outcome.of(run.verdict())));

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * The results of a night, saved in summary.json and compared with later nights.
  *
  * <p>A night tests a matrix: all combinations of workload, faults and cluster ({@link Cell}). It
- * also runs canaries, which are tests that must find a planted bug.
+ * also tests canaries: planted bugs that the lab must find.
  *
  * @param verdict the worst {@link Outcome} of the tests. An entry in {@code problems} counts as an
  *     error, and an incomplete night as too little evidence
@@ -129,7 +129,7 @@ public record NightSummary(
         return 2 * tested < combinations;
     }
 
-    /** Returns the night in one line. */
+    /** Summarizes the night in one line. */
     public String line() {
         return String.format(
                 Locale.ROOT,

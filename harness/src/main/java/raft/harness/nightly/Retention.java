@@ -16,7 +16,8 @@ import java.util.List;
  *
  * <p>All canaries, and all tests that were not valid, are always kept completely. The first valid
  * test of each cell also stays complete; the other valid tests lose their history, node logs and
- * report. In old nights, the runs of all valid tests except canaries are deleted.
+ * report. When a night is old, the folders of its valid tests are deleted, except those of
+ * canaries.
  */
 public final class Retention {
     private static final List<String> THIN =
@@ -45,7 +46,7 @@ public final class Retention {
         }
     }
 
-    /** If a canary is valid, the lab missed the planted bug. Only the history can show why. */
+    /** A valid canary is kept: the lab missed its planted bug, and only the history shows why. */
     private static boolean isExpendable(NightRun run) {
         return run.isValid() && !run.isCanary();
     }

@@ -374,7 +374,7 @@ public final class Administration {
 
     /**
      * Returns {@link #electorate}, but retries for up to {@link #EFFECT_MILLIS} while the voters
-     * are unknown. A new leader needs a moment.
+     * are unknown. They are unknown during an election, for example.
      */
     private Electorate settled() {
         Electorate[] seen = {electorate()};
@@ -412,7 +412,8 @@ public final class Administration {
                             leader.node()
                                     + " leads term "
                                     + leader.term()
-                                    + ", but no majority of voters was seen in that term"));
+                                    + ", but the voters are changing, or no majority of them was"
+                                    + " seen in that term"));
         }
         Said said = ask(leader.node(), new Request.Admin.ReadConfiguration());
         List<String> voters =
@@ -428,8 +429,9 @@ public final class Administration {
     /**
      * Returns the voters that the leader of the newest term reports. Returns an empty list unless a
      * majority of these voters has the leader's term. This check is needed because a leader that
-     * was cut off and replaced still reports the old voters. While its successor is down, no newer
-     * leader answers. The list is also empty while a membership change is in progress.
+     * was cut off and replaced still reports the old voters. If its successor is down, the old
+     * leader looks like the newest one. The list is also empty while a membership change is in
+     * progress.
      */
     static List<String> committedVoters(List<NodeStatus> nodes) {
         NodeStatus leader = newestLeader(nodes);

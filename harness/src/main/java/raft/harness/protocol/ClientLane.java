@@ -182,8 +182,8 @@ final class ClientLane implements NodeLink.Owner {
                 || !op.sent
                 || !op.node.equals(link.node())
                 || op.requestId != answer.id()) {
-            // This may also be a refusal of the whole connection (ID 0). The link then counts as
-            // lost, with this message as the reason.
+            // An unexpected reply ends the connection. A node that refuses the whole connection
+            // sends such a reply, with ID 0.
             throw new IOException(
                     "unexpected reply with request ID " + answer.id() + ": " + answer.reply());
         }
@@ -284,7 +284,7 @@ final class ClientLane implements NodeLink.Owner {
             case Conversation.Next.Again(boolean pause) -> {
                 op.hopCount = 0;
                 if (pause) {
-                    // Pause first: a node that is down refuses connections immediately.
+                    // Without a pause, the client would spin on nodes that are down.
                     op.node = after(op.invocation.node(), ++op.attemptCount);
                     op.againNanos = nowNanos.getAsLong() + Conversation.RETRY_PAUSE_NANOS;
                     op.attemptEndNanos = Long.MAX_VALUE;

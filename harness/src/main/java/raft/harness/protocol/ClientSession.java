@@ -1,9 +1,9 @@
 package raft.harness.protocol;
 
 /**
- * The session of one client process with the store. The process runs one operation at a time. So in
- * each request, {@code lowestOpen} (the lowest sequence number that the client still waits for)
- * equals the request's own sequence number.
+ * One client's session with the store. The client runs one operation at a time. So the lowest
+ * sequence number that it still waits for ({@code Request.InSession.lowestOpen}) is always that of
+ * its current request.
  */
 public final class ClientSession {
     private long id;

@@ -10,8 +10,8 @@ import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.workload.Retry;
 
 /**
- * Runs one operation as a series of attempts. It decides which request to send next, and how the
- * operation ended. All kinds of clusters use it; it needs neither connections nor a clock.
+ * Runs one operation as a series of attempts. This class decides which request to send next, and
+ * how the operation ended. All kinds of clusters use it; it needs neither connections nor a clock.
  *
  * <p>If a write attempt ends without an answer, only the answer to a retry in the same session can
  * tell whether the write happened. If a later attempt is refused, that says nothing about the

@@ -114,7 +114,10 @@ final class NodeLink {
         return state == State.READY;
     }
 
-    /** Whether the node has accepted the connection but not yet finished the handshakes. */
+    /**
+     * Whether the node has accepted the connection but not yet finished the TLS and protocol
+     * handshakes.
+     */
     boolean isShakingHands() {
         return state == State.SHAKING_HANDS || state == State.GREETING;
     }

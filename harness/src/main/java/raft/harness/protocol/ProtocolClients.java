@@ -28,10 +28,9 @@ import java.util.function.LongSupplier;
  * The clients of a run, which use the client protocol. Every client process has its own
  * connections. One thread serves all of them and never blocks.
  *
- * <p>A single thread has two advantages over one thread per process. First, the thread notices at
- * once when a connection ends, even an idle one. So if a node is killed between two operations, the
- * next operation opens a new connection and does not end with an unknown outcome. Second, the
- * thread needs only two system calls per operation and no hand-over between threads.
+ * <p>The thread notices at once when a connection ends, even an idle one. So if a node is killed
+ * between two operations, the next operation opens a new connection and does not end with an
+ * unknown outcome.
  *
  * <p>Every invocation ends with exactly one {@link Completion.Operation}; {@link Outcomes} decides
  * its type. The completion goes to the {@code sink} given to the constructor. The sink runs in the
@@ -57,10 +56,7 @@ public final class ProtocolClients implements SystemClients {
     // ---- Used only by the thread
     private final Map<Long, ClientLane> lanes = new HashMap<>();
 
-    /**
-     * No deadline is earlier than this. If the thread wakes up too early, it computes the value
-     * again.
-     */
+    /** The thread wakes up at this time to check for timeouts. No deadline is earlier than this. */
     private long nextDeadlineNanos = Long.MAX_VALUE;
 
     private record Started(Invocation invocation, long deadlineNanos) {}
@@ -102,7 +98,7 @@ public final class ProtocolClients implements SystemClients {
         try {
             selector = Selector.open();
         } catch (IOException e) {
-            throw new UncheckedIOException("no selector for the clients", e);
+            throw new UncheckedIOException("the clients could not open a selector", e);
         }
         thread = Thread.ofPlatform().daemon().name("protocol-clients").unstarted(this::run);
         thread.start();
@@ -174,7 +170,7 @@ public final class ProtocolClients implements SystemClients {
         } catch (IOException e) {
             throw new UncheckedIOException("the clients failed", e);
         } finally {
-            // Complete all operations whatever ended the loop, so that no caller waits forever.
+            // Complete all operations, even after an exception, so that no caller waits forever.
             endAll();
         }
     }

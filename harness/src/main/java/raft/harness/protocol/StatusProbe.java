@@ -208,7 +208,7 @@ public final class StatusProbe implements AutoCloseable {
                 .thenApply(answer -> answer.orElse(List.of()));
     }
 
-    /** Returns nothing if the node does not answer. */
+    /** The result is an empty Optional if the request fails. */
     private CompletableFuture<Optional<List<Transition>>> transitions(
             String node, InetSocketAddress address, long after, long timeoutMillis) {
         return read(address, "/trace?after=" + after, timeoutMillis)
@@ -315,7 +315,7 @@ public final class StatusProbe implements AutoCloseable {
         return ask(node, timeoutMillis).join();
     }
 
-    /** Whether a node answers and has all entries that it ever acknowledged. */
+    /** Whether a node answers and reports no log entries that are still lost to disk damage. */
     public boolean isRepaired(String node, long timeoutMillis) {
         NodeStatus status = askNow(node, timeoutMillis);
         return status.reachable()

@@ -69,7 +69,7 @@ public final class Translation {
                             value instanceof Value.Int(long token) ? token : 0);
             default ->
                     throw new IllegalArgumentException(
-                            "the client protocol has no '" + invocation.f() + "'");
+                            "the client protocol has no operation '" + invocation.f() + "'");
         };
     }
 
@@ -160,7 +160,10 @@ public final class Translation {
         return new Learnt(Ending.UNINTELLIGIBLE, null);
     }
 
-    /** Writes to a versioned register if the value is a pair [nil, value]. */
+    /**
+     * Returns the request for a write. A pair [version, value] goes to a versioned register; its
+     * version is ignored.
+     */
     private static Request write(Bytes key, Value value) {
         return value instanceof Value.Seq(List<Value> values) && values.size() == 2
                 ? new Request.PutIfVersion(

@@ -2,9 +2,9 @@
  * Talks to nodes that speak the client protocol: client operations, administrative requests and
  * status.
  *
- * <p>Containers and the simulation share {@link raft.harness.protocol.Translation} and {@link
- * raft.harness.protocol.Conversation}, so an operation means the same in both. These two classes do
- * not know how requests are sent.
+ * <p>The clients in Docker runs and in the simulation share {@link
+ * raft.harness.protocol.Translation} and {@link raft.harness.protocol.Conversation}, so an
+ * operation means the same everywhere. These two classes do not know how requests are sent.
  */
 @NullMarked
 package raft.harness.protocol;

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The smallest part of a history that is still impossible, and why it is impossible.
+ * The part of a history that shows a violation, with an explanation.
  *
  * @param summary full sentences that name the operations that contradict each other
  * @param events invocations and completions, in order. They include the completions of operations

@@ -99,9 +99,9 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
     }
 
     /**
-     * What the cluster was doing at that time.
+     * What the cluster was doing at the time of the failure.
      *
-     * @param situation why the node was wrong, or "" if it is unknown
+     * @param situation why {@link Failure#node} went wrong, or "" if it is unknown
      * @param surroundings the leaders and the active faults, one sentence each
      */
     public record Context(String situation, List<String> surroundings) {}
@@ -134,7 +134,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
             lines.add(
                     String.format(
                             Locale.ROOT,
-                            "All messages are in %s. The times in that file are %d ms later.",
+                            "All messages are in %s. Its times are %d ms later than those above.",
                             NodeMessages.FILE,
                             messages.aheadMicros() / 1000));
         }
@@ -159,7 +159,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
                                 period(fault, end),
                                 FaultWords.action(fault.action()),
                                 withoutLeader.contains(fault.name())
-                                        ? " No leader was known, so it hit a random node."
+                                        ? " No leader was known, so the fault hit a random node."
                                         : ""));
             }
         }

@@ -12,12 +12,12 @@ import java.util.Map;
 
 /**
  * A fault from its injection to its end, as recorded in the history. Times are nanoseconds since
- * the start of the run, or -1 if that step was not reached.
+ * the start of the run, or -1 if the event did not happen.
  *
  * @param name kind and number, for example "kill-leader #3"
  * @param action what was requested, for example "kill n2"
- * @param status "installed" (proven), "skipped", "indeterminate", or "asked" if the history has no
- *     result of the injection
+ * @param status "installed" (proven), "skipped", "indeterminate" (tried but not proven), or "asked"
+ *     if the history has no result of the injection
  * @param evidence proof that the fault was active
  * @param healed whether the end of the fault was proven too
  * @param healEvidence proof that the fault is gone
@@ -84,8 +84,8 @@ public record FaultSpan(
         List<String> words = words(event.value());
         boolean inject = event.f().equals("inject");
         if (!inject && !event.f().equals("heal")) {
-            // This event comes from another tool's nemesis. Only its time is known, not the
-            // duration of the fault.
+            // This fault was recorded by another tool, such as Jepsen. Only the time of the event
+            // is known, not the duration of the fault.
             String name = event.f() + " @" + event.index();
             spans.put(
                     name,

@@ -110,8 +110,8 @@ record NodeLane(
     }
 
     /**
-     * Describes the leaders in a part of a run, one sentence each. There can be several at once,
-     * for example if an old leader is cut off.
+     * Describes the leaders in a part of a run, one sentence each. There can be several leaders at
+     * once, for example if an old leader is cut off.
      */
     static List<String> leaders(List<NodeLane> lanes, long fromMicros, long toMicros) {
         List<String> words = new ArrayList<>();
@@ -186,8 +186,8 @@ record NodeLane(
         private final List<Role> samples = new ArrayList<>();
         private final List<Offset> clock = new ArrayList<>();
 
-        // Start of the run in the UTC time of the logs. Each line of status.jsonl that has both
-        // the run's time and UTC gives one estimate.
+        // Estimates of when the run began, in UTC. Each line of status.jsonl that has both the
+        // run's time and UTC gives one.
         private final List<Long> beginUtcMicros = new ArrayList<>();
 
         Reading(Path runFolder, String id, Consumer<String> problems) {

@@ -67,7 +67,7 @@ record NodeMessages(
      * @param tookMicros time until it arrived; -1 if it was lost
      * @param from index of the sender in the list of nodes
      * @param to index of the receiver in the list of nodes
-     * @param content the other fields of the message
+     * @param content the fields of the message's body as text, without the type
      */
     record Sent(long micros, long tookMicros, int from, int to, int type, String content) {}
 
@@ -120,7 +120,7 @@ record NodeMessages(
             }
         } catch (IOException | JacksonException e) {
             // The last line is incomplete if the lab was killed.
-            problems.accept(FILE + " ends with a line that cannot be read");
+            problems.accept(FILE + " has a line that cannot be read");
         }
         return new NodeMessages(
                 types,
@@ -131,8 +131,8 @@ record NodeMessages(
 
     /**
      * Returns the last messages before a failure, oldest first: at most {@link #LAST_PER_TYPE} of
-     * each type, from different senders. An answer with "true" and one with "false" count as two
-     * types. Lost messages are left out.
+     * each type, from different senders. Messages that contain "true", such as granted votes, count
+     * as a separate type. Lost messages are left out.
      *
      * @param nodes as in {@link #read}
      * @param node only the messages from and to this node; "" for all

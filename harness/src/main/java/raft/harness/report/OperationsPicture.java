@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Draws a counterexample as text: the few operations that contradict each other, each with a label
- * such as "w 4=178".
+ * such as "w 4=178" (write 178 to key 4).
  *
  * <p>The events keep their order, but the time axis is not to scale: a short operation is as wide
  * as its label, and long operations and gaps share the remaining columns.

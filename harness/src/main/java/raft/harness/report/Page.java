@@ -32,7 +32,7 @@ public final class Page {
      * Returns the page.
      *
      * @param navigation links at the top, as HTML
-     * @param body as HTML
+     * @param body content of the page, as HTML
      * @param data named values for the page's script. The value of "trends" is a list of {@link
      *     Chart}
      */

@@ -22,8 +22,8 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * The data that a run's page draws from. Operations are stored in columns, so that a page with
- * 100,000 operations stays small and opens quickly. Times are microseconds since the start of the
- * run.
+ * 100,000 operations stays small and opens quickly. Times in the JSON are microseconds since the
+ * start of the run.
  */
 final class PageData {
     /**

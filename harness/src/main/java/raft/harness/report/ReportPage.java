@@ -360,7 +360,7 @@ public final class ReportPage {
                             : failures.getFirst().headline();
             case "unknown" -> "The check ended without a verdict";
             case "insufficient-evidence" -> "Nothing wrong was found, but too little was tested";
-            case "error" -> "The harness or its environment failed; no verdict on the system";
+            case "error" -> "The lab or its environment failed; no verdict on the system";
             default -> "This run has no results: it is still running, or was interrupted";
         };
     }

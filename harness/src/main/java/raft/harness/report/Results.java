@@ -58,7 +58,7 @@ public record Results(
     /**
      * A broken rule other than linearizability.
      *
-     * @param millis when it happened; -1 if it was only noticed at the end
+     * @param millis when it happened; -1 if unknown
      * @param words what happened, with the names of the nodes
      */
     public record BrokenRule(String rule, long millis, String words) {}
@@ -70,8 +70,8 @@ public record Results(
      *     "never" (the run ended first)
      * @param healed result of the heal, with the same values as {@code injected}; "installed" means
      *     that the fault is proven to be gone
-     * @param longestUnavailableMillis longest time between two successes, from the start of the
-     *     fault to the first success after its end; -1 if not recorded
+     * @param longestUnavailableMillis longest time in which no operation succeeded, between the
+     *     start of the fault and the first success after its end; -1 if not recorded
      * @param recoveryMillis from the end of the fault to the first success of an operation started
      *     after it; -1 if there was none
      */
@@ -94,7 +94,7 @@ public record Results(
     public record LeaderResult(long seenMillis, String leader, long term) {}
 
     /**
-     * @param longestUnavailableMillis longest time between two successes
+     * @param longestUnavailableMillis longest time in which no operation succeeded
      * @param recoveryMillis from the last heal to the first success of an operation started after
      *     it; -1 if there was none
      */

@@ -66,7 +66,7 @@ public final class RunFiles {
             if (read.isObject()) {
                 return read;
             }
-            problems.add(name + " is not an object: " + meaning);
+            problems.add(name + " is not a JSON object: " + meaning);
         } catch (NoSuchFileException e) {
             problems.add("there is no " + name + ": " + meaning);
         } catch (IOException | JacksonException e) {
@@ -120,8 +120,8 @@ public final class RunFiles {
      * change, the summary is out of date.
      */
     static String stamp(Path folder) {
-        // java.io.File does not throw exceptions for missing files. That matters here, because this
-        // is called for every listed run.
+        // This method runs for every listed run, so it must be fast. It uses java.io.File, which
+        // throws no exception for a missing file.
         StringBuilder stamp = new StringBuilder();
         for (String name : STAMPED) {
             File file = new File(folder.toFile(), name);

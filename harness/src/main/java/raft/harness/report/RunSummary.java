@@ -22,8 +22,8 @@ import java.util.Map;
  * One run in a list of runs. Values that the run's files do not contain are "", null, 0 or -1.
  *
  * @param name folder relative to the folder of all runs, for example "register/20261124T021912-5"
- * @param stamp sizes and times of the run's files; a cached summary is valid while they are the
- *     same
+ * @param stamp sizes and modification times of the run's files; a cached summary is valid until
+ *     they change
  * @param verdict {@link Outcome#label}, or {@link #UNFINISHED} or {@link #UNREADABLE}
  * @param started start time in UTC, for example "2026-11-24 02:19:12"
  * @param cluster "docker", "sim", "bin" (programs of the user) or "import"
@@ -32,7 +32,7 @@ import java.util.Map;
  * @param bytes size of the history, -1 if there is none
  * @param longestUnavailableMillis longest time between two successful operations
  * @param succeeded number of operations that ended with ok, -1 if unknown
- * @param why the main reason for the verdict; "" if it is valid
+ * @param why the main reason for the verdict; "" if the verdict is "valid"
  * @param repeat the command that repeats the run
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -71,8 +71,8 @@ public record RunSummary(
     /**
      * Parses a summary that Jackson's databind wrote.
      *
-     * <p>This method reads token by token, because loading databind would take longer than
-     * everything else that a list of runs needs. Unknown fields are ignored.
+     * <p>This method reads token by token, because loading databind would take longer than all the
+     * other work of listing the runs. Unknown fields are ignored.
      *
      * @throws JacksonException if the text is not a summary
      */

@@ -60,11 +60,11 @@ public final class RunsPage {
         body.append("<div class=\"scroll\"><table class=\"stack\" id=\"list\"><thead><tr>");
         column(body, "run", false);
         column(body, "verdict", false);
-        column(body, "on", false);
+        column(body, "cluster", false);
         column(body, "nodes", true);
         column(body, "faults", false);
         column(body, "operations", true);
-        column(body, "longest gap", true);
+        column(body, "longest outage", true);
         body.append("<th>why</th></tr></thead><tbody></tbody>");
         body.append("</table></div><p class=\"noprint\" style=\"margin-top:12px\">");
         body.append("<button id=\"more\" type=\"button\" hidden>Show more</button></p></section>");

@@ -153,7 +153,7 @@ final class Situation {
         return nodes.stream().filter(other -> !other.equals(node)).filter(which).toList();
     }
 
-    /** Returns "n1, n2 and n3". */
+    /** Joins names, for example "n1, n2 and n3". */
     static String list(List<String> names) {
         int last = names.size() - 1;
         return last < 1

@@ -27,7 +27,7 @@ public final class Summary {
         }
         if (results.explanation() != null) {
             lines.add("");
-            lines.add("Why this is impossible:");
+            lines.add("Why the history is not linearizable:");
             results.explanation().lines().forEach(line -> lines.add("  " + line));
         }
         if (results.counterexample() != null) {
@@ -109,7 +109,7 @@ public final class Summary {
         long recoveryMillis = results.availability().recoveryMillis();
         if (recoveryMillis >= 0) {
             lines.add("  first success " + seconds(recoveryMillis) + " after the last heal");
-        } else if (results.reasons().isEmpty() // An error or a broken rule ends a run early.
+        } else if (results.reasons().isEmpty() // Otherwise the run may have ended early.
                 && results.faults().stream().noneMatch(fault -> fault.healed().equals("never"))) {
             lines.add("  no success after the last heal");
         }

@@ -30,7 +30,10 @@ final class ClientSelfTest {
     /** Workloads use only lower keys. */
     private static final long FIRST_KEY = 1_000_000;
 
-    /** Number of the first client process. The workload's processes start at 0. */
+    /**
+     * This test's client processes get higher numbers than this. The workload's processes start at
+     * 0.
+     */
     private static final long FIRST_PROCESS = 1_000_000_000;
 
     private static final long FAULT = 1_000_000;
@@ -140,7 +143,7 @@ final class ClientSelfTest {
                 throw new WrongException(
                         "a cas did not find the value "
                                 + now
-                                + ", although it had been written before; it must not compare with"
+                                + ", which had just been written; a cas must not compare with"
                                 + " an old value");
             }
             now = write(key);
@@ -192,7 +195,7 @@ final class ClientSelfTest {
     /**
      * Waits a limited time until no node is a candidate. After the pause, a node can remain a
      * candidate for seconds while the others already work. If the run's first fault stopped another
-     * node then, the cluster could lose its majority.
+     * node during that time, the cluster could lose its majority.
      */
     private void awaitEndOfElections() throws InterruptedException {
         long deadlineNanos = cluster.nowNanos() + READY_NANOS;

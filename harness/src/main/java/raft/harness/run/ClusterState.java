@@ -46,8 +46,9 @@ final class ClusterState {
     private final List<String> rejoined = new ArrayList<>();
 
     /**
-     * Nodes that are away or have not caught up since, in the order in which they left. The value
-     * is the commit index that the node must reach; {@code Long.MAX_VALUE} until the node returns.
+     * Nodes that are away, or have returned but not caught up, in the order in which they left. The
+     * value is the commit index that the node must reach; {@code Long.MAX_VALUE} until the node
+     * returns.
      */
     private final Map<String, Long> behind = new LinkedHashMap<>();
 
@@ -229,8 +230,7 @@ final class ClusterState {
 
     /**
      * Returns whether a node answers, follows the leader of the current term, and knows everything
-     * that was committed when it returned. If the system reports no commit indexes, the last
-     * condition always holds.
+     * that was committed when it came back after a fault.
      */
     private boolean hasCaughtUp(NodeStatus node) {
         boolean follows =

@@ -52,8 +52,8 @@ public final class HarnessBench {
      * @param rounds repetitions for each number; the median is reported
      * @param roundMillis length of one round
      * @param lines receives a line of text for each result
-     * @return the median operations per second for each number of processes, keyed by JSON field
-     *     name
+     * @return the median operations per second for each number of processes, under keys such as
+     *     "operationsPerSecond10"
      */
     public static Map<String, Object> measure(
             List<Integer> concurrency, int rounds, long roundMillis, Consumer<String> lines)
@@ -105,7 +105,7 @@ public final class HarnessBench {
             long completed = record.count(Type.OK) + record.count(Type.FAIL);
             if (record.count(Type.INFO) > 0 || completed == 0) {
                 throw new IllegalStateException(
-                        "an instant server must answer everything: " + record.errors());
+                        "the server did not answer every request: " + record.errors());
             }
             return completed / (record.workloadNanos() / 1e9);
         } finally {

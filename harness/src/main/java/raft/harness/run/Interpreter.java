@@ -44,8 +44,8 @@ import java.util.stream.Stream;
  * and faults, and writes the history.
  *
  * <p>The loop runs in one thread, so the history is a total order. An invocation is written before
- * the cluster receives it, and a completion after the answer has arrived. So no recorded interval
- * is shorter than the real one.
+ * the cluster receives it, and a completion after the answer has arrived. So the recorded interval
+ * of an operation always contains its real interval.
  *
  * <p>The loop never sleeps and reads no clock of its own. {@link Cluster#poll} does both, so the
  * same loop also runs on a simulated cluster in virtual time.
@@ -75,8 +75,9 @@ public final class Interpreter {
     private static final long POSTPONE_STEP_MILLIS = 20;
 
     /**
-     * How long a fault waits after its planned end for the event that ends it. The wait restarts
-     * whenever another fault is injected or healed.
+     * Some faults are healed only after an event, such as an election. This is how long such a
+     * fault waits for the event after its planned end. The wait restarts whenever another fault is
+     * injected or healed.
      */
     private static final long UNTIL_PATIENCE_MILLIS = 10_000;
 
@@ -155,7 +156,8 @@ public final class Interpreter {
 
     /**
      * Faults whose start time has passed, but which still wait for their trigger or for a leader.
-     * The value is the {@link ClusterState#mark} taken at the start time: only later events count.
+     * The value is the {@link ClusterState#mark} taken at the start time. Only later events trigger
+     * the fault.
      */
     private final Map<PlannedFault, Long> armed = new LinkedHashMap<>();
 
@@ -167,8 +169,8 @@ public final class Interpreter {
     private final Map<Long, ActiveFault> resolvedFaults = new HashMap<>();
 
     /**
-     * How much later than planned the next faults begin and the workload ends, because the cluster
-     * was not ready for a fault.
+     * The delay of all remaining faults and of the end of the workload. It grows while the cluster
+     * is not ready for the next fault.
      */
     private long postponedMillis;
 
@@ -376,8 +378,7 @@ public final class Interpreter {
                                         workload.finalAgain(tried.operation), tried.node)
                                 : tried);
                 // While the cluster elects a leader, it refuses requests immediately. Wait a little
-                // instead
-                // of sending thousands of requests.
+                // instead of sending thousands of requests.
                 pauseUntilNanos = now() + 100_000_000L;
             }
         }
@@ -527,7 +528,9 @@ public final class Interpreter {
         }
     }
 
-    /** Returns whether a fault is due to start or end, but still waits for its event. */
+    /**
+     * Returns whether a fault is due to start or end, but still waits for a trigger or a leader.
+     */
     private boolean awaitsEvent() {
         long nowMillis = now() / 1_000_000;
         return !armed.isEmpty()
@@ -590,10 +593,10 @@ public final class Interpreter {
     }
 
     /**
-     * Returns whether an earlier fault should be over but is not: its nodes are still being killed,
-     * kept down or restarted, or it still waits for the event that ends it. On a slow machine, this
-     * can take many seconds. If the next fault stopped another node in that time, the cluster could
-     * lose its majority.
+     * Returns whether an earlier fault should be over but is not. It may still wait for the event
+     * that ends it. Or it may still be killing nodes, keeping them down or restarting them, which
+     * can take many seconds on a slow machine. If the next fault stopped another node in that time,
+     * the cluster could lose its majority.
      */
     private boolean awaitsEarlierFault(PlannedFault next) {
         return Stream.concat(
@@ -622,8 +625,8 @@ public final class Interpreter {
     }
 
     /**
-     * A fault that targets the leader also waits until there is a leader. Otherwise the fault would
-     * hit a follower.
+     * Returns whether a fault may start. It waits for its trigger. If it targets the leader, it
+     * also waits until there is a leader, or it would hit a follower.
      */
     private boolean isTriggered(PlannedFault fault, long mark) {
         return state.happened(fault.trigger(), mark)

@@ -13,14 +13,14 @@ import java.util.List;
  * @param cluster "docker", "sim" or "bin" (programs of the user)
  * @param system name of the system under test; "raft" for our own node, "bin" for a program of the
  *     user
- * @param image the node's container image, or null for our own node
+ * @param image the node's container image, or null if the user named none
  * @param bin the user's program, or null if the run does not use {@code --bin}
  * @param plantedBug id of the planted bug, or null for the correct node
  * @param faults the requested fault families, kinds and recipes, in the order of the command line
  * @param logFailures patterns of log lines that count as violations, in addition to crash reports
  * @param planFile file that the fault plan came from, or null if it was generated from the seed
  * @param repeat the exact command that repeats the run
- * @param versions versions of Java, the operating system and this program
+ * @param versions versions of the lab, Java and the operating system
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Parameters(

@@ -51,7 +51,8 @@ public final class PlanFile {
 
     /**
      * Reads a plan for a cluster of {@code nodes}. The node list of a fault ({@code order}) may
-     * also name the spare node ({@link FaultPlan#spareBeside}).
+     * also name the spare node, which the cluster starts only if a fault needs it ({@link
+     * FaultPlan#spareBeside}).
      *
      * @throws IOException with one sentence that names the file and the problem
      */

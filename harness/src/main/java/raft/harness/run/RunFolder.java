@@ -37,7 +37,7 @@ public final class RunFolder {
      * Creates the folder of a new run.
      *
      * @param root usually histories/
-     * @param name the workload's name
+     * @param name usually the workload's name
      * @throws IOException if it cannot be created; the message names the path
      */
     public static RunFolder create(Path root, String name, long seed, Instant now)
@@ -58,7 +58,9 @@ public final class RunFolder {
         }
     }
 
-    /** Synchronized, because all threads of this process use the same temporary name. */
+    /**
+     * Synchronized, because all threads of this process use the same name for the temporary link.
+     */
     private static synchronized void pointLatest(Path root, Path path) throws IOException {
         Path fresh = root.resolve("latest.new-" + ProcessHandle.current().pid());
         Files.deleteIfExists(fresh);

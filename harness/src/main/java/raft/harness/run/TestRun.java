@@ -320,8 +320,8 @@ public final class TestRun {
     }
 
     /**
-     * Tests the client of another system, so that the system is not blamed for a wrong client. Our
-     * own client has its own tests, and programs under test use the lab's client.
+     * Tests the client of another system, so that the system is not blamed for a bug in the client.
+     * Our own client has its own tests, and programs under test use the lab's client.
      */
     private boolean clientIsRight(Cluster cluster) throws InterruptedException {
         if (parameters.system().equals(OUR_PROTOCOL) || parameters.cluster().equals(PROGRAMS)) {
@@ -436,8 +436,8 @@ public final class TestRun {
     }
 
     /**
-     * Returns how long the user has waited, including the start of the JVM; -1 if the operating
-     * system does not say.
+     * Returns the time since the JVM was launched, or -1 if the operating system does not report
+     * it.
      */
     private static double secondsSinceProcessStart() {
         return ProcessHandle.current()
@@ -511,7 +511,8 @@ public final class TestRun {
     private Verdict check(Budget budget) {
         try {
             History history = HistoryReader.read(folder.historyFile());
-            // Other systems may use log indexes in another way.
+            // This check needs the Raft log index of each write. Other systems may report a
+            // different kind of index.
             if (parameters.system().equals(OUR_PROTOCOL)) {
                 judgments.addAll(Acknowledged.lost(history, startMillis));
             }
@@ -533,7 +534,8 @@ public final class TestRun {
             judgments.add(states.judgment());
         }
         if (parameters.cluster().equals(PROGRAMS)) {
-            // No fault damages the disks of programs, so a stuck cluster is a violation.
+            // A stuck cluster is a violation. Damaged disks could excuse it, but no fault damages
+            // the disks of programs.
             judgments.add(record.liveness());
             return; // No need to search the logs: the cluster has reported the crashes.
         }
@@ -559,8 +561,8 @@ public final class TestRun {
     }
 
     /**
-     * Returns the reasons for the verdict, the worst one first. The results have their own fields
-     * for the checker's explanation and for the gates.
+     * Returns the reasons for the verdict, the worst one first. Leaves out the checker's
+     * explanation and the gates, because {@link Results} has separate fields for them.
      */
     private List<String> reasons() {
         return Judgment.worstFirst(judgments).stream()

@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 final class TransitionWatch implements AutoCloseable {
     private static final long TIMEOUT_MILLIS = 2_000;
 
-    /** Only the newest entries are compared if the logs are longer. */
+    /** When the nodes' logs are compared, only this many recent entries are used. */
     private static final int LOG_ENTRIES_MAX = 10_000;
 
     private final Inspection nodes;
@@ -33,8 +33,8 @@ final class TransitionWatch implements AutoCloseable {
     private long newestCommitIndex;
 
     /**
-     * The time at which we asked for the changes that were processed last. Changes that are not
-     * known yet happened after this time.
+     * When the most recently processed batch of changes was requested. The changes in the next
+     * batch happened after this time.
      */
     private long takenNanos;
 
@@ -64,7 +64,7 @@ final class TransitionWatch implements AutoCloseable {
         }
     }
 
-    /** Fetches the last changes and the nodes' logs, and returns the broken rules. */
+    /** Fetches the remaining changes and the nodes' logs, and returns the broken rules. */
     List<Judgment> finish(RunRecord record) throws IOException {
         take(asked.join(), record, record.totalNanos());
         take(nodes.transitions(last, TIMEOUT_MILLIS).join(), record, record.totalNanos());

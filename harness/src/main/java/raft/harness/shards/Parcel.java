@@ -22,16 +22,17 @@ import java.util.zip.ZipOutputStream;
 /**
  * Packs a folder as text at the end of a job's log, and unpacks it again.
  *
- * <p>Every scheduler brings the log of a finished job back from its machine. So results need no
- * shared disk, no open port and no account. The text is a ZIP file in Base64 between two marks.
+ * <p>A job is one part of a search, which a scheduler such as Kubernetes runs on another machine.
+ * Every scheduler can fetch the log of a finished job. So results need no shared disk, no open port
+ * and no account. The text is a ZIP file in Base64 between a BEGIN line and an END line.
  */
 public final class Parcel {
     private static final String BEGIN = "-----BEGIN RAFT RESULTS-----";
     private static final Pattern END = Pattern.compile("-----END RAFT RESULTS, STATUS (\\d+)-----");
 
     /**
-     * Length of a Base64 line. Long lines keep the log small, but log drivers split lines of more
-     * than 16 KiB.
+     * Length of a Base64 line. Long lines keep the log small, but Docker's log drivers split lines
+     * of more than 16 KiB.
      */
     private static final int LINE_LENGTH = 8_000;
 
@@ -94,7 +95,8 @@ public final class Parcel {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = home.resolve(entry.getName()).normalize();
                 if (!file.startsWith(home)) {
-                    throw new IOException(log + " names a file outside of its folder: " + file);
+                    throw new IOException(
+                            log + " would unpack a file outside the target folder: " + file);
                 }
                 Files.createDirectories(file.getParent());
                 Files.copy(zip, file);

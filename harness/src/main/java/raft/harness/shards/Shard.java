@@ -20,7 +20,7 @@ public record Shard(int number, int of) implements Comparable<Shard> {
 
     public Shard {
         if (number < 1 || number > of) {
-            throw new IllegalArgumentException("shard " + number + " of " + of);
+            throw new IllegalArgumentException("there is no shard " + number + " of " + of);
         }
     }
 

@@ -21,11 +21,12 @@ public final class ShardFolders implements AutoCloseable {
 
     private final List<Path> parts;
 
-    /** Temporary folder for results that are unpacked from logs. */
+    /** Temporary folder for results that are unpacked from job logs. */
     private final Path unpacked;
 
     /**
-     * @param parts folders that contain results at any depth, or logs with a {@link Parcel}
+     * @param parts folders that contain results at any depth, or job logs that contain packed
+     *     results (see {@link Parcel})
      */
     public ShardFolders(List<Path> parts) throws IOException {
         this.parts = parts;

@@ -141,7 +141,8 @@ public final class Swarm implements AutoCloseable {
      *     machine
      * @param arguments the arguments of {@code ./raft} for each shard
      * @param logs folder that receives the log of each shard
-     * @param stopAfter an exit status after which no further results are needed, or -1
+     * @param stopAfter if a shard ends with this exit status, the method does not wait for the
+     *     other shards; -1 to always wait for all
      * @param progress receives a line of text whenever the shards' progress changes
      * @throws IOException if a shard failed several times, or the engine does not answer
      */
@@ -216,7 +217,7 @@ public final class Swarm implements AutoCloseable {
         return OptionalInt.empty();
     }
 
-    /** Starts a shard again if no container can still bring its results. */
+    /** Starts a shard again if all its containers have ended or are lost, and none gave results. */
     private void repeatIfLost(Job job, List<Task> tasks, Set<String> down, Path log)
             throws IOException, InterruptedException {
         List<Task> lost = tasks.stream().filter(task -> isLost(task, down)).toList();
@@ -330,7 +331,7 @@ public final class Swarm implements AutoCloseable {
                         new Driver().withName("json-file").withOptions(Map.of("max-size", "100g")));
     }
 
-    /** Removes all services that are left, and so their containers. */
+    /** Removes the remaining services and their containers. */
     @Override
     public void close() {
         Cleaner.removeRun(engine, owner.run());

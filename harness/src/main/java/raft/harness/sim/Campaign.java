@@ -126,7 +126,7 @@ public final class Campaign {
         this.nextSeed = new AtomicLong(from + shard.number() - 1);
         this.step = shard.of();
         this.lastSeed = from + count - 1;
-        this.wantedCount = (count - shard.number() + shard.of()) / shard.of();
+        this.wantedCount = runsOf(shard, count);
         this.stopped = stopped;
         this.budgetNanos = budget.isZero() ? Long.MAX_VALUE : budget.toNanos();
     }
@@ -134,8 +134,8 @@ public final class Campaign {
     /**
      * Runs {@code count} seeds, or as many as fit into the budget.
      *
-     * @param shard selects every n-th seed. So all shards start with low seeds, as a single machine
-     *     would.
+     * @param shard this process's share of the search. Each of n shards runs every n-th seed, so
+     *     all shards start with low seeds.
      * @param budget real time after which no further seed starts; zero for no limit
      * @param stopped returns true if no further seed may start
      * @param scenarios maps a seed to its scenario
@@ -171,6 +171,15 @@ public final class Campaign {
             }
         }
         return campaign.totals();
+    }
+
+    /**
+     * Returns a shard's part of {@code count} runs. Integer.MAX_VALUE means that there is no limit.
+     */
+    static long runsOf(Shard shard, long count) {
+        return count == Integer.MAX_VALUE
+                ? count
+                : (count - shard.number() + shard.of()) / shard.of();
     }
 
     private void work() {

@@ -16,7 +16,8 @@ import java.util.Map;
  * ({@link Sometimes}) are counted separately.
  *
  * <p>Some cells can never be reached. For example, a leader never receives AppendEntries of its own
- * term. So use the cell counts only to compare sets of faults. To find gaps, use {@link #never}.
+ * term. So the number of reached cells is only useful for comparisons, for example between two sets
+ * of faults. To find gaps, use {@link #never}.
  */
 public final class Coverage {
     /** How the message's term compares with the receiver's. */
@@ -98,7 +99,8 @@ public final class Coverage {
     /** Adds the coverage of another run. It must have the same roles and messages. */
     public void add(Coverage other) {
         if (!roles.equals(other.roles) || !messages.equals(other.messages)) {
-            throw new IllegalArgumentException("coverage of another kind of node");
+            throw new IllegalArgumentException(
+                    "the two coverages have different roles or messages");
         }
         for (int i = 0; i < cells.length; i++) {
             cells[i] += other.cells[i];
@@ -141,14 +143,16 @@ public final class Coverage {
         return never;
     }
 
-    /** Returns the counts, and one line for each situation that never occurred. */
+    /**
+     * Returns the lines of {@link #counts}, and one line for each situation that never occurred.
+     */
     public List<String> words() {
         List<String> lines = counts();
         never().forEach(situation -> lines.add("  never: " + situation.words()));
         return lines;
     }
 
-    /** Returns the two lines with the counts, without the situations that never occurred. */
+    /** Returns two lines: how many cells and how many rare situations were reached. */
     public List<String> counts() {
         List<Sometimes> never = never();
         List<String> lines = new ArrayList<>();

@@ -4,8 +4,8 @@ package raft.harness.sim;
  * Random numbers that depend only on the seed, their purpose and a few identifying numbers, such as
  * the node and a counter.
  *
- * <p>So removing one message, write or client does not change any other random number. This makes
- * it possible to minimise a failing run.
+ * <p>So a change in one part of a run does not shift the random numbers of unrelated parts. This
+ * makes it possible to shrink a failing run.
  */
 public final class Keyed {
     /**

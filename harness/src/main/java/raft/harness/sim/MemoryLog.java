@@ -7,7 +7,7 @@ import raft.harness.run.Interpreter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the log lines of simulated nodes, for faults that a log line triggers. */
+/** Collects the log lines of simulated nodes, so that a line can trigger a fault. */
 final class MemoryLog implements SimulatedCluster.NodeLog, Interpreter.Observer {
     private final List<String> lines = new ArrayList<>();
 

@@ -30,9 +30,9 @@ public final class Minimiser {
     private final Consumer<Scenario> progress;
 
     /**
-     * @param failure the failure to keep: the minimised run must break the same rule. If the rule
-     *     broke before the final liveness check, it must still break before that check, because a
-     *     user who steps through the run in the shell cannot reach the check.
+     * @param failure the failure to keep: the minimised run must break the same rule. A run ends
+     *     with a liveness check, which the shell cannot step through. So an earlier failure must
+     *     not move into that check.
      * @param seconds maximum real time to spend
      * @param progress receives each smaller scenario that still fails
      */

@@ -119,8 +119,8 @@ public final class NodeCode {
     }
 
     /**
-     * Returns false if the simulator has not loaded the planted bug's class; true if it has, or if
-     * there is no bug. Ask after the first run, because classes are loaded when they are used.
+     * Returns true unless there is a planted bug whose class the simulator has not loaded. Call
+     * this after the first run, because classes are loaded when they are used.
      */
     boolean isSimulated() {
         return plant == null || plant.isLoaded.getAsBoolean();

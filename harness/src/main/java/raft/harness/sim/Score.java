@@ -191,7 +191,7 @@ public final class Score {
             service.add(
                     Service.waits(count, result.faults()),
                     rightWaits.computeIfAbsent((long) count, Score::rightWaits));
-            // The correct node's runs are shared, so their time does not count for this edit.
+            // All edits share the correct node's runs, so that time does not count for this edit.
             start += cpuNanos() - before;
             Service.Worse worse = count % COMPARED_EVERY_SEEDS == 0 ? service.worse() : null;
             if (worse != null) {

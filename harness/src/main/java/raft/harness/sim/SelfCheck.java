@@ -17,8 +17,9 @@ import java.util.List;
 /**
  * Checks that a scenario always gives the same events.
  *
- * <p>It runs the scenario twice in this JVM and once in another one. The other JVM uses different
- * hash codes and no JIT compiler, to reveal hidden dependencies on them.
+ * <p>It runs the scenario twice in this JVM. For the lab's own node, it also runs the scenario in a
+ * second JVM, with different hash codes and without a JIT compiler. Neither change may affect the
+ * events.
  */
 public final class SelfCheck {
     private SelfCheck() {}

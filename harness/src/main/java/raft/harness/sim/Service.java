@@ -42,13 +42,14 @@ final class Service {
      * How long a fault kept clients or an operator waiting.
      *
      * @param fault its kind, and perhaps its parameters
-     * @param nanos for a request of an operator, the time until it had the wanted effect; for other
-     *     faults, the longest time without a success
+     * @param nanos if the fault is an operator's request, such as a transfer of leadership, the
+     *     time until the request took effect; otherwise the longest time in which no client
+     *     operation succeeded
      */
     record Wait(String fault, boolean ofOperator, long seed, long nanos) {}
 
     /**
-     * A kind of fault that the node handles clearly worse than the correct one.
+     * A kind of fault that the edited node handles clearly worse than the correct one.
      *
      * @param seed the run with the longest wait
      */
@@ -56,8 +57,8 @@ final class Service {
 
     /**
      * Returns the waits in a run. A fault with parameters appears twice, under its kind alone and
-     * under its kind plus parameters: some bugs show only with an extreme value, and others need
-     * all faults of a kind to be noticed.
+     * under its kind plus parameters. Some bugs show only with an extreme parameter. Others show
+     * only in the large sample of a whole kind.
      */
     static List<Wait> waits(long seed, List<FaultRecord> faults) {
         List<Wait> waits = new ArrayList<>();
@@ -84,7 +85,10 @@ final class Service {
         return waits;
     }
 
-    /** Adds the waits in a run, and those of the correct node in the same scenario. */
+    /**
+     * Adds the waits from two runs of the same scenario: one with the edited node, one with the
+     * correct node.
+     */
     void add(List<Wait> run, List<Wait> rightRun) {
         run.forEach(wait -> waits.computeIfAbsent(wait.fault, _ -> new ArrayList<>()).add(wait));
         rightRun.forEach(

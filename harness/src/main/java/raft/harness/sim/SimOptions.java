@@ -88,8 +88,8 @@ public record SimOptions(
      * @param sessionCountMax number of client sessions that the store keeps
      * @param snapshotLogBytes as in the node's configuration
      * @param chunkBytes as in the node's configuration
-     * @param leaseDriftPercent as in the node's configuration; if leases are on, some reads use
-     *     them
+     * @param leaseDriftPercent as in the node's configuration; -1 turns leases off. If leases are
+     *     on, some reads use them
      */
     public record Upkeep(
             int spareCount,
@@ -100,7 +100,7 @@ public record SimOptions(
             long snapshotLogBytes,
             int chunkBytes,
             int leaseDriftPercent) {
-        /** No actions of operators, and snapshots as on a real node. */
+        /** Operators do nothing, and nodes take snapshots as often as a real node does. */
         public static final Upkeep NONE =
                 new Upkeep(0, 0, 0, 0, KeyValueStore.SESSION_COUNT_MAX, 64L << 20, 1 << 20, -1);
 
@@ -245,9 +245,9 @@ public record SimOptions(
     /**
      * Returns options that stress the log, for runs whose only faults are power losses.
      *
-     * <p>Entries are large and segments small. So an entry may be too large for a segment, and a
-     * follower that was down receives many entries in one message. Snapshots are frequent enough
-     * for old segments to be deleted.
+     * <p>Segments are small, and some entries do not fit into one. Messages may be large, so a
+     * follower that was down receives many entries at once. Snapshots are frequent enough for old
+     * segments to be deleted.
      */
     SimOptions testingLogs() {
         return new SimOptions(
@@ -323,7 +323,7 @@ public record SimOptions(
                 + upkeep.pauseNanos / MILLI
                 + " ms, large entries every "
                 + upkeep.bulkNanos / MILLI
-                + " ms, lone client every "
+                + " ms, extra client requests every "
                 + upkeep.loneNanos / MILLI
                 + " ms (0 = never), up to "
                 + upkeep.sessionCountMax
@@ -397,7 +397,10 @@ public record SimOptions(
         return with(network, disk, process, other);
     }
 
-    /** Returns functions that each remove one kind of disturbance. The minimiser uses them. */
+    /**
+     * Returns functions that each remove one kind of disturbance. {@link Minimiser} uses them to
+     * shrink a failing run.
+     */
     static List<UnaryOperator<SimOptions>> calmings() {
         return List.of(
                 o -> o.with(calmNetwork(), o.disk, o.process, o.upkeep),

@@ -59,14 +59,14 @@ public interface SimulatedCluster extends Cluster, SelfChecking {
 
     /**
      * Reports everything from now on to {@code log}, beginning with the lines that the nodes logged
-     * at startup. Closing the cluster also closes {@code log}. A cluster of programs ignores this
-     * call.
+     * at startup. Closing the cluster also closes {@code log}. A cluster that runs a user's program
+     * ignores this call.
      */
     void nodeLog(NodeLog log);
 
     /**
-     * Returns which situations have occurred in the run so far. This is the cluster's own object,
-     * not a copy.
+     * Returns which cases of the Raft protocol the run has covered so far. This is the cluster's
+     * own object, not a copy.
      */
     Coverage coverage();
 

@@ -11,7 +11,7 @@ public final class SimulatedFaults {
     /** The default faults of a test, without the kinds that are not simulated. */
     public static final FaultChoice USUAL = FaultChoice.USUAL.within(impossible().keySet());
 
-    /** Every simulated kind of fault, from all families. */
+    /** Every kind of fault that the simulation supports. */
     public static final FaultChoice ALL = FaultChoice.parse("all").within(impossible().keySet());
 
     private SimulatedFaults() {}

@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * A simulated cluster that can be inspected and changed between two events. Time travel is built on
- * it. It is deterministic: if the same calls are made at the same points, the run is the same.
+ * it. The cluster is deterministic: if the same calls are made at the same points, the run is the
+ * same.
  */
 public interface Steppable extends SimulatedCluster {
     /** Kinds of events. The kind determines how a user can change a pending one. */
@@ -29,8 +30,8 @@ public interface Steppable extends SimulatedCluster {
      * @param timeNanos when it happens, in virtual time
      * @param node where it happens; null if it does not concern a single node
      * @param from the sender if this is a message, otherwise null
-     * @param cause position in the run (not the sequence) of the event that caused it; 0 if the
-     *     cause came from outside the simulation
+     * @param cause n if the n-th event that happened caused this one; 0 if the cause came from
+     *     outside the simulation
      * @param what description in words
      */
     record Occurrence(
@@ -46,7 +47,7 @@ public interface Steppable extends SimulatedCluster {
      * The current state of one node.
      *
      * @param state "up", "down" or "paused"
-     * @param role "" if the node is down
+     * @param role for our own node, "" while it is down
      * @param votedFor the node's vote in this term; null if it has not voted
      * @param leader the node that this node considers the leader
      * @param voters voters in the node's active configuration
@@ -101,10 +102,15 @@ public interface Steppable extends SimulatedCluster {
     /** Returns all pending events, earliest first. */
     List<Occurrence> pending();
 
-    /** Returns the current state of a node. If the node is down, this is the state on its disk. */
+    /**
+     * Returns the current state of a node. While our own node is down, this is the state on its
+     * disk.
+     */
     NodeView view(String node);
 
-    /** Returns a part of a node's log. If the node is down, this is the durable part. */
+    /**
+     * Returns a part of a node's log. While our own node is down, the entries come from its disk.
+     */
     LogWindow log(String node, long fromIndex, int count);
 
     /** Returns what a program has printed on standard error so far; null for our own node. */
@@ -135,7 +141,7 @@ public interface Steppable extends SimulatedCluster {
     /**
      * Makes a pending fsync fail. The node stops, and its unsynced data is lost.
      *
-     * @param faultId id of the fault that keeps the node down until it is healed
+     * @param faultId id for the new fault; the node stays down until this fault is healed
      */
     boolean failSync(long sequence, long faultId);
 }

@@ -108,7 +108,7 @@ public final class BlockingClients implements SystemClients {
             return new Learnt(ending, null, "");
         }
 
-        /** Whether the node answered. Otherwise, the session is not used again. */
+        /** Whether the node gave a definite answer. If not, the session is not used again. */
         boolean isAnswer() {
             return ending == Ending.DONE
                     || ending == Ending.COMPARE_FAILED
@@ -234,7 +234,7 @@ public final class BlockingClients implements SystemClients {
             }
         }
 
-        /** Ends the operation if it is still in this stage. */
+        /** Ends the operation if it is still in the stage {@code expected}. */
         private boolean end(Stage expected, Learnt learnt) {
             if (!stage.compareAndSet(expected, Stage.ENDED)) {
                 return false;

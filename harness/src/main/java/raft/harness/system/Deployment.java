@@ -9,9 +9,9 @@ import java.util.SortedMap;
 /**
  * Nodes whose containers are created by an external tool, such as Docker Compose.
  *
- * <p>The harness first creates one container for each node. That container owns the node's network,
- * and all network faults are injected there. The tool then starts the nodes' own containers, which
- * join these networks.
+ * <p>The harness first creates one container for each node. That container owns the node's network
+ * namespace, and all network faults are injected there. The tool then starts the nodes' own
+ * containers, which join these namespaces.
  */
 public interface Deployment {
     /**
@@ -40,7 +40,7 @@ public interface Deployment {
     }
 
     /**
-     * Names and labels of one run in the engine.
+     * Names and labels of one run in the Docker engine.
      *
      * @param engine address of the engine
      * @param prefix first part of all names; the run's network is called {@code prefix + "net"}
@@ -62,7 +62,7 @@ public interface Deployment {
             return prefix + node;
         }
 
-        /** Returns the name of the container whose network the node must join. */
+        /** Returns the name of the container whose network namespace the node must join. */
         public String network(String node) {
             return container(node) + "-net";
         }

@@ -22,8 +22,8 @@ public interface SystemClients extends AutoCloseable {
     void invoke(Invocation invocation);
 
     /**
-     * Waits until operations work at every node. The default returns at once, because the nodes
-     * have already answered a status request.
+     * Waits until every node serves client operations. The default implementation returns at once:
+     * it assumes that a node is ready once it has answered a status request.
      *
      * @throws IOException if the clients themselves fail, or a node's operations fail for too long;
      *     the message is one sentence

@@ -52,7 +52,7 @@ public interface SystemUnderTest {
 
     /**
      * Version that runs, for example "3.5.16", or "" if unknown. The harness calls this method only
-     * after the nodes have answered, so it can return the version that they reported.
+     * after the nodes have answered, so you can return the version that the nodes reported.
      */
     default String version() {
         return "";
@@ -104,8 +104,8 @@ public interface SystemUnderTest {
             HttpClient http, String node, InetSocketAddress address, long timeoutMillis);
 
     /**
-     * Why {@link #status} can never say which node leads, as a short sentence; "" if it can. If it
-     * cannot, faults that target the leader are left out.
+     * Returns "" if {@link #status} reports which node leads. Otherwise returns a short sentence
+     * that says why not, and the harness leaves out faults that target the leader.
      */
     default String whyNoLeader() {
         return "";

@@ -18,7 +18,8 @@ final class GeneratedWorkload implements Workload {
     /**
      * The fixed properties of the workload.
      *
-     * @param readByEveryNode whether the final operations run on every node
+     * @param readByEveryNode whether the operations of the final phase, which check the state at
+     *     the end of a run, go to every node
      */
     record Kind(
             String name,

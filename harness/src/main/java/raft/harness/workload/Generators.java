@@ -76,9 +76,9 @@ public final class Generators {
     }
 
     /**
-     * Reserves the first {@code threadCount} threads for {@code reserved}; all others run {@code
-     * rest}. The generator that is called first is chosen at random, in proportion to its number of
-     * free processes, so neither generator starves.
+     * Reserves the first {@code threadCount} client threads for {@code reserved}; all others run
+     * {@code rest}. The generator that is called first is chosen at random, in proportion to its
+     * number of free processes, so neither generator starves.
      */
     public static Generator reserve(
             int threadCount, SplittableRandom random, Generator reserved, Generator rest) {

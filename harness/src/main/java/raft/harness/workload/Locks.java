@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 /**
  * Decides which process acquires or releases which lock. A process that holds a lock releases it;
  * any other process tries to acquire one. Some releases are wrong on purpose and must fail. Either
- * a process releases a lock that it does not hold, or the holder uses the token that an earlier
- * acquire of the lock returned.
+ * a process releases a lock that it does not hold, or the holder uses the previous holder's fencing
+ * token.
  *
  * <p>If an acquire or a release ends without an answer, a client that is gone may hold the lock
  * forever. The lock is then no longer used.
@@ -48,7 +48,7 @@ final class Locks {
                 : new Operation("acquire", key, Value.NIL);
     }
 
-    /** Wraps a generator so that this object also receives its completions. */
+    /** Wraps a generator so that completions go to this object instead of the generator. */
     Generator around(Generator generator) {
         return new Generator() {
             @Override

@@ -32,8 +32,8 @@ public final class RegisterWorkload implements Workload {
      * @param operationsPerKey number of operations after which a key is replaced
      * @param readPercent share of reads in the processes that also write
      * @param casPercent share of compare-and-sets in these processes; the rest are writes
-     * @param hotPercent share of the operations that always use the first active key; the others
-     *     are spread evenly over all active keys
+     * @param hotPercent share of operations that go to the first active key (the hot key); the
+     *     remaining operations are spread evenly over all active keys
      */
     public record Options(
             double ratePerSecond,

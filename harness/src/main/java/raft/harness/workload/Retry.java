@@ -9,7 +9,7 @@ public enum Retry {
     /** Retries without a session: the operation may take effect twice, even in a correct system. */
     BLINDLY(6);
 
-    /** Number of attempts that may time out before the operation ends. */
+    /** The timeout of the whole operation, as a multiple of one attempt's timeout. */
     public final int attempts;
 
     Retry(int attempts) {

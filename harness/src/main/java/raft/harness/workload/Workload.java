@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * Decides which operations the clients run. A workload depends only on its seed and on the
- * arguments of its methods. The same calls always give the same operations, so it can be tested
- * without waiting. One thread owns it.
+ * arguments of its methods. The same calls always give the same operations. A workload is not
+ * thread-safe.
  */
 public interface Workload {
     /** Name on the command line and in the headers of histories. */

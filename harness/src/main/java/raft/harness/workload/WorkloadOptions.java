@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param hotPercent share of the operations that always use the first active key, 0 to 100
  * @param burstMillis 0 for a steady load; otherwise clients work for this time at twice the rate,
  *     then rest for the same time
- * @param sessions whether the workload {@code retries} uses sessions
+ * @param sessions whether clients use sessions in the workload named {@code retries}
  */
 public record WorkloadOptions(
         int keys,

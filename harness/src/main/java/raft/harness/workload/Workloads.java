@@ -65,7 +65,7 @@ public final class Workloads {
                 Workloads::lock);
         add(
                 "versioned-register",
-                "writes and compare-and-sets by version",
+                "writes, and compare-and-sets that check a version",
                 new WorkloadOptions(5, 100, 20, 0, 0, false),
                 Workloads::versionedRegister);
         add(
@@ -247,7 +247,7 @@ public final class Workloads {
         return draft.workload(
                 draft.kind("lock", List.of("acquire", "release"), false, Retry.NEVER),
                 locks.around(Generators.operations(draft.random.split(), locks::draw)),
-                // Use a new lock, because dead clients may hold the others forever.
+                // The final phase uses a new lock: dead clients may hold the others forever.
                 () -> List.of(new Operation("acquire", last, Value.NIL)),
                 ended -> List.of());
     }

@@ -17,8 +17,8 @@ enum Reads {
     LINEARIZABLE,
 
     /**
-     * ZooKeeper's {@code sync} before the read. The leader answers it without asking the others, so
-     * a leader that has been replaced can still cause a stale read (ZOOKEEPER-2136).
+     * ZooKeeper's {@code sync} before the read. The leader answers a sync without asking the other
+     * nodes, so a leader that has been replaced can still cause a stale read (ZOOKEEPER-2136).
      */
     SYNC,
 

@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * One client's session with one node. A key is a znode below the root.
  *
- * <p>The library never repeats a request. If the connection breaks, it fails all requests in
- * progress, and only then connects again.
+ * <p>ZooKeeper's client library never repeats a request. If the connection breaks, the library
+ * fails all requests in progress, and only then connects again.
  */
 final class ZooKeeperSession implements BlockingClients.Session {
     private static final int SESSION_TIMEOUT_MILLIS = 10_000;
@@ -159,10 +159,11 @@ final class ZooKeeperSession implements BlockingClients.Session {
      * Reads the value and its version, then writes if the version is still the same. No client
      * deletes a znode, so a version never repeats.
      *
-     * <p>The checker treats a failed comparison as a read, so this read must be linearizable,
-     * regardless of the {@code reads} option. If another client writes between the read and the
-     * write, the new value might still equal the expected one. So the operation is reported as
-     * refused, not as a failed comparison.
+     * <p>The checker treats a failed comparison as a read. So this method always reads
+     * linearizably, regardless of the {@code reads} option. If another client writes between the
+     * read and the write, the new value might still equal the expected one. So this method then
+     * reports only that the operation had no effect ({@link Ending#REFUSED}), not that the
+     * comparison failed.
      */
     @Override
     public boolean cas(String key, @Nullable String expected, String next) throws Exception {

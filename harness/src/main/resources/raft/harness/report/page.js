@@ -13,7 +13,7 @@
     for (const v of [...new Set(D.runs.map(r => r.verdict))].sort()) $("verdict").append(el("option", { value: v }, word(v)));
     let limit = 100, sort = null, down = true;
     // How each column sorts; equal runs stay in their order, newest first.
-    const BY = { run: (r, i) => -i, verdict: r => r.verdict, on: r => r.cluster, nodes: r => r.nodes, faults: r => r.faults.join(",") + (r.plantedBug || ""), operations: r => r.operations, "longest gap": r => r.longestUnavailableMillis };
+    const BY = { run: (r, i) => -i, verdict: r => r.verdict, cluster: r => r.cluster, nodes: r => r.nodes, faults: r => r.faults.join(",") + (r.plantedBug || ""), operations: r => r.operations, "longest outage": r => r.longestUnavailableMillis };
     const heads = [...document.querySelectorAll("#list th[data-sort]")];
     for (const head of heads) head.firstChild.onclick = () => {
       const by = head.dataset.sort; down = sort === by ? !down : typeof BY[by](D.runs[0], 0) === "number"; sort = by;
@@ -27,11 +27,11 @@
       body.replaceChildren(...found.slice(0, limit).map(r => el("tr", {},
         el("td", {}, el("a", { href: "/" + r.name.split("/").map(encodeURIComponent).join("/") + "/" }, r.name), el("br"), el("span", { class: "small muted", style: "white-space:nowrap" }, r.started + " UTC, seed " + r.seed)),
         el("td", {}, el("span", { class: "verdict s " + r.verdict }, word(r.verdict))),
-        el("td", { "data-l": "on" }, r.cluster === "docker" ? "containers" : r.cluster || "–"),
+        el("td", { "data-l": "cluster" }, r.cluster === "docker" ? "containers" : r.cluster || "–"),
         el("td", { class: "num", "data-l": "nodes" }, r.nodes || "–"),
         el("td", { "data-l": "faults" }, (r.faults.join(", ") || "none") + (r.plantedBug ? ", planted " + r.plantedBug : "")),
         el("td", { class: "num", "data-l": "operations" }, r.operations < 0 ? "–" : r.operations.toLocaleString("en")),
-        el("td", { class: "num", "data-l": "longest gap" }, r.longestUnavailableMillis < 0 ? "–" : (r.longestUnavailableMillis / 1000).toFixed(1) + " s"),
+        el("td", { class: "num", "data-l": "longest outage" }, r.longestUnavailableMillis < 0 ? "–" : (r.longestUnavailableMillis / 1000).toFixed(1) + " s"),
         el("td", { class: "small muted", style: "max-width:34ch;overflow-wrap:anywhere" }, r.why.length > 150 ? r.why.slice(0, 150) + "…" : r.why))));
       if (!found.length) body.append(el("tr", {}, el("td", { colspan: 8, class: "muted" }, "No run matches.")));
       $("shown").textContent = found.length === D.runs.length ? "" : found.length + " of " + D.runs.length;

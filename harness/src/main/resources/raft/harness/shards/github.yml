@@ -64,7 +64,7 @@ jobs:
         with:
           path: results/nightly/*/*.json*
           key: @NAME@-${{ github.run_id }}-${{ github.run_attempt }}
-      - name: Keep the pages and the failed runs
+      - name: Keep the HTML reports and the failed runs
         if: always()
         uses: actions/upload-artifact@v4
         with:

@@ -54,7 +54,7 @@ final class ContainerEngine {
         try (OutputStream file = Files.newOutputStream(jar);
                 JarOutputStream out = new JarOutputStream(file);
                 Stream<Path> all = Files.walk(classes)) {
-            // Fixed times in the jar make the same classes give the same image.
+            // The entries have fixed timestamps, so the same classes always give the same image.
             entry(out, "META-INF/MANIFEST.MF", bytes(manifest));
             for (Path each : all.sorted().toList()) {
                 String name = classes.relativize(each).toString();

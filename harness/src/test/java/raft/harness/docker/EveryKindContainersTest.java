@@ -87,7 +87,7 @@ final class EveryKindContainersTest {
             case FaultAction.Kill(var names) -> assertSilent(names);
             case FaultAction.Stop(var names) -> assertSilent(names);
             case FaultAction.Pause(var names) -> assertSilent(names);
-            // A StandInNode reports as its term how often it has started.
+            // A StandInNode's term is the number of times that it has started.
             case FaultAction.RollingRestart(var names) ->
                     assertThat(terms())
                             .isEqualTo(
@@ -100,7 +100,8 @@ final class EveryKindContainersTest {
             case FaultAction.ClockReset ignored -> assertOffsets(List.of(), 0);
             case FaultAction.ClockStrobe ignored -> assertThat(outcome.evidence()).hasSize(6);
             case FaultAction.ClockDrift ignored ->
-                    assertThat(outcome.evidence()).anyMatch(w -> w.contains("monotonic clock at"));
+                    assertThat(outcome.evidence())
+                            .anyMatch(w -> w.contains("monotonic clock rate"));
             default -> throw new AssertionError(kind + " belongs to another family: " + action);
         }
         FaultOutcome healed = cluster.heal(injected);

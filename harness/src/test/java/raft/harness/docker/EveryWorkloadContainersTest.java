@@ -109,7 +109,8 @@ final class EveryWorkloadContainersTest {
     }
 
     /**
-     * The shared cluster as one run sees it: its keys have a prefix, and closing it does nothing.
+     * One run's view of the shared cluster. It adds a prefix to each key and never closes the
+     * cluster.
      */
     private static final class OwnKeys implements Cluster {
         private final Cluster cluster;

@@ -128,7 +128,7 @@ final class FaultCatalogueContainersTest {
         assertProven(jump.outcome());
         assertProven(cluster.inject(new FaultAction.ClockReset(N1)).outcome());
         FaultOutcome healed = assertProven(cluster.heal(jump));
-        assertThat(healed.evidence().getLast()).contains("was healed before");
+        assertThat(healed.evidence().getLast()).contains("was already healed");
     }
 
     @Test
@@ -156,7 +156,7 @@ final class FaultCatalogueContainersTest {
     // ---- Packets ----
 
     /**
-     * The proof sends probe packets and must see a loss. With too few probes it could still succeed
+     * Checks that the lab sends enough probe packets to see a loss of 1 %. A single run could pass
      * by luck, so this test is repeated.
      */
     @RepeatedTest(5)
@@ -196,8 +196,8 @@ final class FaultCatalogueContainersTest {
     }
 
     /**
-     * Injects a packet fault. If this kernel cannot queue packets for a user-space program, this
-     * method checks that the fault was skipped, and returns null.
+     * Injects a packet fault, which needs a kernel that can pass packets to a user-space program.
+     * On other kernels, this method checks that the fault was skipped, and returns null.
      */
     private @Nullable Injected injectPackets(FaultAction.Packets packets) throws Exception {
         Injected fault = cluster.inject(packets);
@@ -239,7 +239,7 @@ final class FaultCatalogueContainersTest {
         if (one == null) {
             return;
         }
-        // The harness's own clients are not delayed, only the handshake between the two nodes.
+        // The fault delays the TCP handshake between the two nodes.
         assertThat(handshakeMillis("n1", "n2")).isGreaterThanOrEqualTo(100);
         Injected all =
                 Objects.requireNonNull(
@@ -266,7 +266,7 @@ final class FaultCatalogueContainersTest {
             assertThat(late.outcome().evidence()).allMatch(words -> words.contains(" 0 arrived"));
             assertProven(cluster.heal(late));
             // The long delay was proven because no probe arrived within a second. With this shorter
-            // delay some probes do, so the proof must wait for all of them.
+            // delay some probes arrive that early, so the proof must wait for all of them.
             var shorter = new FaultAction.PacketDelay(List.of(new Link("n1", "n2")), 1_400, 700);
             assertProven(cluster.heal(Objects.requireNonNull(injectPackets(shorter))));
         }

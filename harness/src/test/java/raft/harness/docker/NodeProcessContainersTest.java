@@ -167,8 +167,8 @@ final class NodeProcessContainersTest {
     }
 
     /**
-     * The node's exit must be reported as a crash, although the test kills the node before and
-     * tries to kill it afterwards.
+     * The test stops the container directly, without a fault. That exit must be reported as a
+     * crash, although there is a kill fault before it and another one after it.
      */
     @Test
     void killOfANodeThatEndedByItselfIsSkipped() throws Exception {

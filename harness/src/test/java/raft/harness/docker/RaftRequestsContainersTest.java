@@ -170,7 +170,7 @@ final class RaftRequestsContainersTest {
     @Test
     void replacedMemberStartsEmptyAndCatchesUp() throws Exception {
         NodeStatus before = status(follower());
-        // Detect the wipe by a marker file that disappears. The log may not stay empty: if a
+        // A marker file shows whether the data was deleted. The log can fill again: if a
         // removed node asks for votes, the leader sends it the log.
         PodShell files = cluster.cluster().pod(before.node()).shell();
         String old = Disks.FILES + "/old-file";

@@ -50,8 +50,8 @@ final class SmallVolumeContainersTest {
             nodes.healAll();
             assertThat(nodes.crashes()).isEmpty();
 
-            // Healing restarted the node. The new process never saw the full disk, so its death
-            // must count as a crash.
+            // Healing restarted the node. The full disk cannot have harmed the new process. So if
+            // that process dies, this must count as a crash.
             try (Engine engine = ContainerEngine.require()) {
                 engine.commands().killContainerCmd(nodes.pod("n1").nodeContainer()).exec();
             }

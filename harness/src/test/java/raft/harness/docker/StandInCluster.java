@@ -247,7 +247,7 @@ final class StandInCluster implements AutoCloseable {
         return counts;
     }
 
-    /** Returns "connected" or "failed", as seen by {@code from}. */
+    /** Makes one node open a TCP connection to another. Returns "connected" or "failed". */
     String connect(String from, String to) throws IOException, InterruptedException {
         return get(from, "/connect?" + cluster.pod(to).address());
     }

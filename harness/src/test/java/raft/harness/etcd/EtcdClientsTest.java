@@ -169,7 +169,7 @@ final class EtcdClientsTest {
     @Test
     void silenceAfterAWriteIsUncertain() throws Exception {
         silent = true;
-        // The timeout must not end before the connection is open.
+        // The timeout is long enough for the client to connect first.
         Completion.Operation ended =
                 run(new Invocation(3, "n1", "write", Value.of(7), Value.of(5), 2 * SECOND));
         assertThat(ended.type()).isEqualTo(Type.INFO);
@@ -200,7 +200,8 @@ final class EtcdClientsTest {
     void otherOperationsAreNotSupported() throws Exception {
         Completion.Operation ended = run(invocation("append", Value.of(5)));
         assertThat(ended.type()).isEqualTo(Type.FAIL);
-        assertThat(ended.error()).startsWith("not-supported: the client of etcd has no 'append'");
+        assertThat(ended.error())
+                .startsWith("not-supported: the etcd client has no operation 'append'");
         assertThat(new EtcdSystem(Path.of("unused")).serves("append")).isFalse();
         assertThat(new EtcdSystem(Path.of("unused")).serves("cas")).isTrue();
     }

@@ -61,8 +61,8 @@ final class FaultPlanTest {
     }
 
     /**
-     * A paused process cannot shut down after SIGTERM, so an overlap would prevent the proof of the
-     * stop.
+     * A paused process cannot shut down after SIGTERM. So the lab could not prove a graceful stop
+     * during a pause.
      */
     @Test
     void pausesAndGracefulStopsDoNotOverlap() {

@@ -24,7 +24,10 @@ final class FindingsTest {
         assertThat(outcome).isEqualTo(new FaultOutcome(all, List.of("n1 ...", "n2 ...")));
     }
 
-    /** A node that was already dead when the others were paused does not need to be resumed. */
+    /**
+     * A skipped part counts as gone. For example, a node that was dead during a pause need not be
+     * resumed.
+     */
     @ParameterizedTest
     @CsvSource({
         "INSTALLED, INSTALLED, INSTALLED",

@@ -132,7 +132,7 @@ final class NightMergeTest {
                 .as("links to the reports of all tests")
                 .hasSameSizeAs(file("one", one, "index.html").split("report.html", -1));
         assertThat(merge("machine1", "machine2", "machine3").newFailures())
-                .as("merging again does not make failures known")
+                .as("a second merge still counts the failures as new")
                 .isEqualTo(4);
     }
 

@@ -55,7 +55,10 @@ final class NightTest {
                 + "\"reasons\":[\"<why>\"],\"repeat\":\"./raft test --again\"}\n";
     }
 
-    /** Tests with kill faults crash, planted bugs are found, and all other tests are valid. */
+    /**
+     * Pretends to run a test. A test with a planted bug reports a violation, a test with kill
+     * faults crashes, and any other test is valid.
+     */
     private Night.Finished launch(List<String> arguments) throws IOException {
         launched.add(String.join(" ", arguments));
         if (arguments.contains("--bug")) {
@@ -218,7 +221,7 @@ final class NightTest {
         stopAfter = 2;
         assertThat(run(options("C6", 1)).finished()).isFalse();
         Path night = NightFolder.nights(root).getFirst();
-        // A kill may truncate the last line.
+        // If the night is killed, the last line may be incomplete.
         Path progress = night.resolve("progress.jsonl");
         Files.writeString(progress, Files.readString(progress) + "{\"verdict\":\"va");
         stopAfter = Integer.MAX_VALUE;
@@ -261,7 +264,9 @@ final class NightTest {
         assertThat(summary.exitStatus()).isEqualTo(1);
         assertThat(standing).containsExactly(2, 2, 255, 1);
         standing.clear();
-        assertThat(run(options).exitStatus()).as("a violation before the stop").isEqualTo(1);
+        assertThat(run(options).exitStatus())
+                .as("a violation from before the stop still counts")
+                .isEqualTo(1);
     }
 
     @Test

@@ -55,8 +55,8 @@ final class StatusProbeTest {
     }
 
     /**
-     * After a restart, the lab reads a node's trace from the start again. It must not mistake a
-     * missing answer for a restart.
+     * When a node restarts, the probe reads the node's events (/trace) from the beginning again.
+     * The probe must not mistake a missing answer for a restart.
      */
     @Test
     void aNodeThatDoesNotAnswerForAWhileReportsNoChangeTwice() throws IOException {

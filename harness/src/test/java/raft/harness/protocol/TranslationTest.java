@@ -94,7 +94,7 @@ class TranslationTest {
     @Test
     void operationWithoutARequestIsRefused() {
         assertThatThrownBy(() -> request("transfer", Value.NIL))
-                .hasMessage("the client protocol has no 'transfer'");
+                .hasMessage("the client protocol has no operation 'transfer'");
         assertThatThrownBy(() -> request("append", Value.NIL))
                 .hasMessage("nil cannot be written, only deleted");
     }

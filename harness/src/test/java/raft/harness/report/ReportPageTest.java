@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
-/** The page must show what the run's files contain, and must escape it. */
+/** The page must show what the run's files contain, and must escape any HTML in them. */
 final class ReportPageTest {
     @TempDir private Path folder;
 
@@ -101,7 +101,7 @@ final class ReportPageTest {
                 .isEqualTo(
                         "[[1500,1500,0,1,0,\"term: 3\"],[1500,48500,0,1,0,\"term: 3\"],"
                                 + "[2000,-1,1,0,1,\"term: 3\"]]");
-        assertThat(page).contains("messages.jsonl ends with a line that cannot be read");
+        assertThat(page).contains("messages.jsonl has a line that cannot be read");
     }
 
     @Test
@@ -292,7 +292,7 @@ final class ReportPageTest {
         assertThat(half)
                 .contains("results.json cannot be read")
                 .contains("the last line is cut off")
-                .contains("it has schema 4");
+                .contains("the history has schema 4");
         assertThat(data(half).path("ops").path("t").size()).isEqualTo(3);
         Files.writeString(folder.resolve("history.jsonl"), "what is this");
         assertThat(page()).contains("the history cannot be read");

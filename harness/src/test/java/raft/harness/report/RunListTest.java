@@ -11,7 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Runs are found, summarized once, and can be named by a part of their name. */
+/**
+ * Tests that {@link RunList} lists runs, caches their summaries and finds a run by a part of its
+ * name.
+ */
 final class RunListTest {
     @TempDir private Path root;
 

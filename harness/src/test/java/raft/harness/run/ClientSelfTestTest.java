@@ -95,7 +95,7 @@ final class ClientSelfTestTest {
                                 : right;
         assertThat(wrong())
                 .startsWith("a cas did not find the value ")
-                .endsWith("it must not compare with an old value");
+                .endsWith("a cas must not compare with an old value");
     }
 
     @Test

@@ -57,8 +57,8 @@ final class ClusterStateTest {
     }
 
     /**
-     * A later fault may select the node that returned last, so a seed repeats a run only if the
-     * order of the returned nodes is fixed.
+     * A later fault may select the node that rejoined last. So nodes that rejoin together need a
+     * fixed order, or a seed would not repeat its run.
      */
     @Test
     void nodesThatReturnTogetherHaveTheSameOrderInEveryRun() {

@@ -24,10 +24,13 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 
-/** A correct register store in virtual time. Tests can change its faults and answers. */
+/**
+ * A correct register store in virtual time. Tests can change its answers and how it reacts to
+ * faults.
+ */
 final class FakeCluster implements Cluster {
     static final FaultOutcome PROVEN =
-            new FaultOutcome(FaultOutcome.Status.INSTALLED, List.of("looked, and so it is"));
+            new FaultOutcome(FaultOutcome.Status.INSTALLED, List.of("fake evidence"));
 
     final List<ActiveFault> injected = new ArrayList<>();
     final List<ActiveFault> healed = new ArrayList<>();

@@ -339,7 +339,7 @@ final class TestRunTest {
     }
 
     /**
-     * A system need not report its leader. Then "partition" can still be proven, but
+     * If a system does not report its leader, "partition" can still be proven, but
      * "partition-leader-alone" cannot.
      */
     @Test

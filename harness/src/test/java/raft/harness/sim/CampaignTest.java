@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import raft.harness.shards.Shard;
+
 final class CampaignTest {
     private static final long ENDLESS = Integer.MAX_VALUE;
 
@@ -18,5 +20,11 @@ final class CampaignTest {
                 .isEqualTo("157 runs, 4 failed, 9 min left");
         assertThat(Campaign.progress(0, 1000, 0, 5, noBudget))
                 .isEqualTo("0 of 1000 runs, 0 failed");
+    }
+
+    @Test
+    void aShardOfASearchWithoutLimitHasNoLimit() {
+        assertThat(Campaign.runsOf(new Shard(1, 2), 1001)).isEqualTo(501);
+        assertThat(Campaign.runsOf(new Shard(1, 2), ENDLESS)).isEqualTo(ENDLESS);
     }
 }

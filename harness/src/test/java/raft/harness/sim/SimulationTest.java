@@ -81,12 +81,12 @@ final class SimulationTest {
      * planted code depends on an identity hash code.
      *
      * <p>That hash code is 1 for every object in the other JVM (-XX:hashCode=2), and random in this
-     * one. So the two runs certainly differ. The iteration order of Set.copyOf would not be enough:
-     * each JVM picks it at random, and two of them may pick the same.
+     * one. So the two runs certainly differ.
      */
     @Test
     void plantedDifferenceBetweenJvmsIsFound() throws Exception {
-        // Use a copy of K1, to check that a user-defined bug also reaches the other JVM.
+        // Copy the planted bug K1 under a new name, to check that a user-defined bug also reaches
+        // the other JVM.
         PlantedBug known = PlantedBug.named("K1");
         var mine = new PlantedBug("mine", "", known.file(), known.find(), known.replace());
         NodeCode code = NodeCode.planted(mine, SOURCES);
@@ -94,7 +94,7 @@ final class SimulationTest {
                 .startsWith("in another JVM: event ");
     }
 
-    /** Each of these bugs is found only by the rule that is named with it. */
+    /** Each row has a planted bug and the rule that must find it. */
     @ParameterizedTest
     @CsvSource({"E4,election (§5.2)", "E9,election timer (§5.2)", "R7,acknowledged (Figure 2)"})
     void subtleBugIsFoundByItsRule(String id, String rule) throws IOException {

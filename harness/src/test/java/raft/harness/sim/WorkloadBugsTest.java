@@ -72,8 +72,9 @@ final class WorkloadBugsTest {
     }
 
     /**
-     * Makes clients retry on other nodes. A deaf leader still sends its entries, but receives no
-     * acknowledgements and so cannot commit them.
+     * Returns a plan that makes clients retry on other nodes: it kills the leader or makes it deaf.
+     * A deaf leader still sends its entries, but receives no acknowledgements and so cannot commit
+     * them.
      */
     private static FaultPlan plan() {
         List<PlannedFault> faults = new ArrayList<>();

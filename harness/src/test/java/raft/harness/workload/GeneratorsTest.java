@@ -26,7 +26,10 @@ class GeneratorsTest {
 
     private record Started(long nanos, long process, String f) {}
 
-    /** Runs a generator until it ends or until {@code untilNanos}, with clients and a nemesis. */
+    /**
+     * Runs a generator until it ends or until {@code untilNanos}. There are four client processes
+     * and the nemesis, which is the process for faults.
+     */
     private static List<Started> run(
             Generator generator, long untilNanos, long lastsNanos, Function<Started, Type> end) {
         List<Started> started = new ArrayList<>();

@@ -14,7 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Tests in simulated time: the test is the clock. */
+/** These tests use no real clock: they pass the current time to the workload. */
 final class RegisterWorkloadTest {
     private static final List<Long> TEN = List.of(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L);
 

@@ -59,7 +59,7 @@ public final class CheckerBench implements Callable<Integer> {
             List.of("recorded", "porcupine", "unique", "repeated", "live");
     private static final int LIVE_RATE = 5_000;
 
-    /** One line of the table; {@code aimSeconds} is the longest time it should take. */
+    /** A kind of history to generate. Checking one should take at most {@code aimSeconds}. */
     private record Case(
             int concurrency,
             int operationCount,
@@ -82,10 +82,10 @@ public final class CheckerBench implements Callable<Integer> {
         String name() {
             return String.format(
                     Locale.ROOT,
-                    "%d x %d, %s, %.0f %% crashed, %s",
+                    "%d clients, %d operations, %s, %.0f %% crashed, %s",
                     concurrency,
                     operationCount,
-                    valueCount == 0 ? "unique values" : "values from " + valueCount,
+                    valueCount == 0 ? "unique values" : valueCount + " different values",
                     crashShare * 100,
                     stale ? "one stale read" : "valid");
         }
@@ -150,7 +150,9 @@ public final class CheckerBench implements Callable<Integer> {
     @Option(
             names = "--count",
             paramLabel = "N",
-            description = "histories per model for Porcupine (default: 1000; with --quick: 20)")
+            description =
+                    "with --porcupine: histories to compare for each model (default: 1000; with"
+                            + " --quick: 20)")
     private int count;
 
     @Override
@@ -266,7 +268,7 @@ public final class CheckerBench implements Callable<Integer> {
         double median = median(seconds);
         out.printf(
                 Locale.ROOT,
-                "%-55s %8.4f s, CPU time %.4f, worst %.4f (aim %.0f s), heap %d MiB%s%n",
+                "%-76s median %8.4f s, CPU time %.4f, worst %.4f (aim %.0f s), heap %d MiB%s%n",
                 one.name(),
                 median,
                 median(processor),

@@ -30,15 +30,15 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 /**
- * {@code ./raft dev bench history}: measures how long the user waits for commands on recorded runs,
- * if there are thousands of runs and one of them is large.
+ * {@code ./raft dev bench history}: measures how long the {@code history} commands take when there
+ * are thousands of recorded runs and one of them is large.
  *
- * <p>Each command runs through the launcher in its own process, as for a user. The start of Java is
- * measured separately and subtracted.
+ * <p>Each command runs through the launcher in its own process, as for a user. Java's startup time
+ * is measured separately and subtracted.
  */
 @Command(
         name = "history",
-        header = "Measure the commands on recorded runs",
+        header = "Measure how fast the 'history' commands are",
         mixinStandardHelpOptions = true,
         description =
                 "Measure how long 'history list' takes with 5,000 runs, and 'history show' with a"

@@ -50,7 +50,7 @@ final class Load implements Closeable {
      * Starts the process.
      *
      * @param system "raft" or "etcd"
-     * @param classPath jars, or folders with jars
+     * @param classPath jars, or wildcards for all jars in a folder
      */
     Load(String system, int port, List<Path> classPath, Path log) throws IOException {
         this.log = log;

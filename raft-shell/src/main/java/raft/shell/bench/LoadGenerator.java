@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The process that puts load on one store.
  *
  * <p>It is a closed loop: each client sends its next request as soon as it has an answer. {@link
- * Load} sends commands as lines on standard input, so the process stays warm between rounds:
+ * Load} sends commands as lines on standard input, so one warmed-up JVM serves all measurements:
  *
  * <pre>
  * run write|read CLIENTS CONNECTIONS MILLIS  -> result OPERATIONS FAILURES NANOS HISTOGRAM [FIRST_ERROR]
@@ -29,7 +29,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * </pre>
  *
  * <p>{@code run} reads or writes random keys for MILLIS ms. {@code fill} writes COUNT values of
- * BYTES bytes each. It starts at key number FROM and counts up, modulo KEYS.
+ * BYTES bytes each. It starts at key number FROM and counts up, modulo KEYS. In a result, NANOS is
+ * the duration, and HISTOGRAM holds the latencies in Base64.
  */
 public final class LoadGenerator {
     static final int VALUE_BYTES = 256;

@@ -92,7 +92,7 @@ public final class NodeBench implements Callable<Integer> {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "rounds per store (default: 5; with --quick: 1)")
+            description = "rounds per measurement (default: 5; with --quick: 1)")
     private @Nullable Integer rounds;
 
     @Option(
@@ -158,7 +158,8 @@ public final class NodeBench implements Callable<Integer> {
                     figures.get("fsyncMicros"), figures.get("loopbackMicros"));
             if (etcd == null && !withoutEtcd) {
                 say(
-                        "etcd is not installed, so only our node is measured; as root: %s",
+                        "etcd is not installed, so only our node is measured; to install etcd, run"
+                                + " as root: %s",
                         EtcdCluster.INSTALL);
             }
             if (wants(Part.WRITES) || wants(Part.READS)) {
@@ -308,7 +309,7 @@ public final class NodeBench implements Callable<Integer> {
             double during;
             double seconds;
             try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
-                // Measures when the follower has caught up, while clients continue to write.
+                // Measures how long the follower takes to catch up while clients keep writing.
                 Future<Double> caughtUp =
                         beside.submit(
                                 () -> {
@@ -365,7 +366,7 @@ public final class NodeBench implements Callable<Integer> {
             figures.put("elections", line);
             say("");
             say(
-                    "%d leaders killed (election timeout 500 ms): a new leader after %.0f ms"
+                    "killed %d leaders (election timeout 500 ms); electing a new one took %.0f ms"
                             + " (median), %.0f ms (p90), %.0f ms (at most)",
                     kills, millis[kills / 2], millis[kills * 9 / 10], millis[kills - 1]);
         }
@@ -402,8 +403,8 @@ public final class NodeBench implements Callable<Integer> {
                 load.fill(0, keyCount, keyCount, 256, shared(256), LoadGenerator.VALUE_BYTES);
         long bytes = Processes.residentBytes(cluster.process(cluster.leader()));
         say(
-                "%,d values of 256 bytes, %s: the leader uses %,d MiB of RAM (%,.0f writes/s)",
-                keyCount, name, bytes >> 20, filled.perSecond());
+                "%s: with %,d values of 256 bytes, the leader uses %,d MiB of RAM (%,.0f writes/s)",
+                name, keyCount, bytes >> 20, filled.perSecond());
         return bytes;
     }
 
@@ -411,9 +412,8 @@ public final class NodeBench implements Callable<Integer> {
 
     private void recovery(Path work) throws Exception {
         long walBytes = quick ? WAL_BYTES / 10 : WAL_BYTES;
-        // A snapshot would shorten the log, so the snapshot threshold is high. The node also keeps
-        // the log in
-        // memory and needs a larger heap.
+        // A snapshot would shorten the log, so the snapshot threshold is high.
+        // The node keeps this long log in memory, so it needs a larger heap.
         try (RaftCluster ours =
                         ours(
                                 work.resolve("recovery"),

@@ -93,10 +93,10 @@ final class PorcupineBench {
 
     List<Object> run() throws IOException {
         Map<String, History> hard = new LinkedHashMap<>();
-        hard.put("several keys, one plainly wrong", keys(4, 40));
-        hard.put("the same, small", keys(1, 3));
-        hard.put("set with remove, 5 % crashed", one("set", "read", "add", "remove"));
-        hard.put("put and get, 5 % crashed", one("key-value", "get", "put"));
+        hard.put("several keys, one with a violation", keys(4, 40));
+        hard.put("the same with fewer keys", keys(1, 3));
+        hard.put("set with remove, 5 % unknown", one("set", "read", "add", "remove"));
+        hard.put("put and get, 5 % unknown", one("key-value", "get", "put"));
         List<Object> figures = new ArrayList<>();
         out.printf("%-34s %24s %24s%n", "history", "Porcupine", "ours");
         for (Pair pair : checked(hard)) {
@@ -109,7 +109,8 @@ final class PorcupineBench {
                             "verdict", pair.ours.verdict));
         }
         out.printf(
-                "%nNumber of histories that each checker decided:%n%-20s %10s %10s %10s %10s%n",
+                "%nNumber of histories that each checker decided, on which ours was too slow,%n"
+                        + "and on which the verdicts differ:%n%-20s %10s %10s %10s %10s%n",
                 "model", "Porcupine", "ours", "too slow", "differ");
         for (String model : MODELS) {
             figures.add(compared(model));

@@ -20,7 +20,7 @@ interface Target extends AutoCloseable {
     /**
      * Starts one operation.
      *
-     * @param write whether to write {@code value}; otherwise it is a linearizable read
+     * @param write true to write {@code value}, false for a linearizable read
      * @param done receives the result on the connection's thread
      */
     void start(int connection, boolean write, byte[] key, byte[] value, Done done);

@@ -4,7 +4,8 @@
  *
  * <p>Must not depend on Docker or on Raft's internals. Start reading at {@link
  * raft.shell.bench.NodeBench}. Only {@link raft.shell.bench.EtcdTarget} uses gRPC. gRPC is not on
- * the launcher's class path, so the load generator runs in its own process.
+ * the class path of {@code ./raft}, so {@link raft.shell.bench.LoadGenerator} sends the requests
+ * from a separate process.
  */
 @NullMarked
 package raft.shell.bench;

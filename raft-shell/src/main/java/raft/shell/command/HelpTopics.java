@@ -51,13 +51,14 @@ public final class HelpTopics {
                         "  reads=N      percentage of reads, not counting clients that only read",
                         "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",
-                        "  sessions=off in workload 'retries', let a retried request apply twice"));
+                        "  sessions=off lets a retried request apply twice (workload 'retries'"
+                                + " only)"));
         return lines;
     }
 
     public static List<String> faults() {
         List<String> lines = new ArrayList<>();
-        lines.add("Faults: a family on the left stands for all kinds on its right.");
+        lines.add("Faults: each family is on the left, and its kinds are on the right.");
         for (FaultKind.Family family : FaultKind.Family.values()) {
             StringBuilder line = new StringBuilder(String.format("  %-11s", family.label()));
             for (String name : names(family)) {
@@ -69,9 +70,9 @@ public final class HelpTopics {
             }
             lines.add(line.toString());
         }
-        lines.add("  'all' stands for all families, 'none' for no faults.");
+        lines.add("  A family stands for its kinds, 'all' for all families, 'none' for no faults.");
         lines.add("  * runs only if you name it; its family does not include it");
-        lines.add("  + a recipe: a sequence of faults that found real bugs; use it with --faults");
+        lines.add("  + a recipe: a fixed sequence of faults");
         return lines;
     }
 

@@ -30,7 +30,7 @@ public final class SizeOption implements ITypeConverter<Long> {
         long bytes = (long) (Double.parseDouble(matcher.group(1)) * unit);
         if (bytes < MIN) {
             throw new TypeConversionException(
-                    "invalid size '" + text + "': the minimum is 1m, for example 512m");
+                    "invalid size '" + text + "': the minimum is 1m (one megabyte)");
         }
         return bytes;
     }

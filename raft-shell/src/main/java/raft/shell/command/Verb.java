@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
-/** A command that works in a session, usually on its cluster. */
+/** A shell command. It runs in a {@link Session}, and usually acts on the session's cluster. */
 @Command(mixinStandardHelpOptions = true, sortOptions = false)
 public abstract class Verb implements Callable<Integer>, InSession {
     private static final Duration LEADER_WAIT = Duration.ofSeconds(5);

@@ -46,7 +46,7 @@ import java.util.stream.Collectors;
             "  get KEY, put KEY VALUE, cas KEY OLD NEW, delete KEY, append KEY ELEMENT,",
             "  increment KEY DELTA, list [PREFIX], members, add-learner ID PEER_HOST:PORT,",
             "  promote ID, remove ID, transfer [ID]",
-            "  snapshot, elect: sent to the first endpoint, not to the leader",
+            "  snapshot, elect: the first endpoint takes a snapshot or starts an election",
             "Examples:",
             "  ./raft client --endpoints n1=10.0.0.1:7101 put color red",
             "  ./raft client --endpoints n1=10.0.0.1:7101,n2=10.0.0.2:7101 transfer n2"

@@ -265,8 +265,6 @@ public final class ClusterCommand {
                             names,
                             chosen,
                             origin,
-                            pace,
-                            false,
                             (folder, header) -> {
                                 LiveCluster.Maker maker;
                                 if (virtual) {
@@ -330,8 +328,6 @@ public final class ClusterCommand {
                             names,
                             chosen,
                             origin,
-                            pace,
-                            false,
                             (folder, header) ->
                                     new LiveCluster(
                                             ear -> new Travel(code, options, List.of(), ear),
@@ -375,8 +371,6 @@ public final class ClusterCommand {
                             names,
                             chosen,
                             origin,
-                            0,
-                            false,
                             (folder, header) -> {
                                 try {
                                     DockerCluster started =
@@ -453,7 +447,7 @@ public final class ClusterCommand {
                         + " cluster can inject faults, because it must heal them.",
                 "",
                 "Examples:",
-                "  attach               list all clusters in Docker on this machine",
+                "  attach               list the other clusters in Docker on this machine",
                 "  attach rmiab3k1"
             })
     public static final class Attach extends Verb {
@@ -522,8 +516,6 @@ public final class ClusterCommand {
                                     host.nodes(),
                                     0,
                                     new Session.Origin("attach " + host.run(), null, ""),
-                                    0,
-                                    false,
                                     (folder, header) ->
                                             new LiveCluster(
                                                     ear -> new GuestCluster(host),

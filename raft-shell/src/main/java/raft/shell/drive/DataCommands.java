@@ -35,8 +35,8 @@ public final class DataCommands {
     private DataCommands() {}
 
     /**
-     * Sends one request. Exit status: 0 if it succeeded or only its comparison failed, 2 if its
-     * outcome is unknown, otherwise 255.
+     * Sends one request. Exit status: 0 if it succeeded or its condition was false (as in a failed
+     * cas), 2 if its outcome is unknown, otherwise 255.
      */
     abstract static class Data extends Verb {
         @Option(
@@ -212,7 +212,7 @@ public final class DataCommands {
                                 : paint().bad("failed")
                                         + "  "
                                         + (f().endsWith("read")
-                                                ? "no answer: "
+                                                ? "nothing was read: "
                                                 : "it certainly did not happen: ")
                                         + ended.error()
                                         + facts;
@@ -270,7 +270,7 @@ public final class DataCommands {
 
     @Command(
             name = "get",
-            description = "Read a key of any type, or list all keys.",
+            description = "Read a key of any type, or list the keys.",
             footer = {
                 "",
                 "A linearizable read asks a majority. With '--read lease', the leader answers alone"
@@ -287,7 +287,7 @@ public final class DataCommands {
                 index = "0",
                 arity = "0..1",
                 paramLabel = "KEY",
-                description = "the key (default: list all keys)")
+                description = "the key (default: list the keys)")
         @Nullable String key;
 
         @Option(

@@ -423,7 +423,10 @@ public final class LookCommands {
             for (String topic : topics) {
                 if (!TOPICS.contains(topic)) {
                     throw new UsageException(
-                            "unknown topic '" + topic + "'; write " + String.join(", ", TOPICS));
+                            "unknown topic '"
+                                    + topic
+                                    + "'; choose from "
+                                    + String.join(", ", TOPICS));
                 }
             }
             List<String> wanted = node.isEmpty() ? cluster().nodes() : nodes(node);
@@ -447,7 +450,7 @@ public final class LookCommands {
             return 0;
         }
 
-        /** Returns the changes after {@code last}, and updates {@code last}. */
+        /** Returns the new changes. Updates {@code last}, which holds each node's latest change. */
         private List<Transition> fresh(Map<String, Transition> last, List<String> wanted)
                 throws InterruptedException {
             List<Transition> all = cluster().transitions(last);

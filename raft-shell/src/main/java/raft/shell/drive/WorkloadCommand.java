@@ -26,7 +26,7 @@ import java.util.Map;
         description = "Start or stop clients in the background, or show their results.",
         footer = {
             "",
-            "The clients' operations are recorded; 'check' checks them together with yours.",
+            "'check' covers both these clients' operations and the ones that you type.",
             "",
             "Examples:",
             "  workload register --rate 50",
@@ -70,7 +70,7 @@ public final class WorkloadCommand extends Verb {
     public Integer call() throws InterruptedException {
         LiveCluster up = cluster();
         if (name == null) {
-            show(up.tally(), up.isWorkloadRunning() ? "runs" : "has stopped");
+            show(up.tally(), up.isWorkloadRunning() ? "is running" : "has stopped");
         } else if (name.equals(STOP)) {
             // Pending requests end within their timeout.
             up.pass(up.stopWorkload().plusMillis(100));
@@ -101,7 +101,7 @@ public final class WorkloadCommand extends Verb {
         Workload workload = spec.make(up.seed(), concurrency, rate);
         up.startWorkload(workload, concurrency, timeout);
         if (isJson()) {
-            show(up.tally(), "runs");
+            show(up.tally(), "is running");
             return;
         }
         say(

@@ -137,7 +137,7 @@ public final class NodeFaultCommands {
                 index = "1..*",
                 arity = "1..*",
                 paramLabel = "OFFSET|RATE|reset",
-                description = "an offset such as +5s, 'rate R' (0.5 to 2), or 'reset'")
+                description = "an offset (+5s), a rate ('rate 0.5' to 'rate 2'), or 'reset'")
         List<String> how = List.of();
 
         @Override

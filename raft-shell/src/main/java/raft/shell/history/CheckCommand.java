@@ -87,7 +87,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             names = "--model",
             paramLabel = "MODEL",
             completionCandidates = Candidates.ModelNames.class,
-            description = "register, queue, … or your class (default: named in file)")
+            description = "register, queue, … or your class (default: from the file)")
     private @Nullable String modelName;
 
     @Option(

@@ -98,7 +98,7 @@ final class DiffCommand implements Callable<Integer> {
         numbers.put("operations", List.of("" + a.operations(), "" + b.operations()));
         numbers.put("seconds", List.of(number(a.seconds()), number(b.seconds())));
         numbers.put(
-                "longest gap, s",
+                "longest outage, s",
                 List.of(
                         number(a.gaps().isEmpty() ? 0 : a.gaps().getFirst().millis() / 1e3),
                         number(b.gaps().isEmpty() ? 0 : b.gaps().getFirst().millis() / 1e3)));
@@ -155,7 +155,7 @@ final class DiffCommand implements Callable<Integer> {
                 + diff.leftEvents()
                 + " and "
                 + diff.rightEvents()
-                + " events); next come:";
+                + " events); then they differ:";
     }
 
     private void show(PrintWriter out, String mark, HistoryIndex history, int from) {

@@ -19,13 +19,13 @@ final class FilterOptions {
     @Option(
             names = "--process",
             paramLabel = "N|nemesis",
-            description = "only this client, or nemesis for faults")
+            description = "only this client; 'nemesis' selects the faults")
     private @Nullable String process;
 
     @Option(
             names = "--value",
             paramLabel = "VALUE",
-            description = "only events with this value, alone or in a list")
+            description = "only this value, and lists that contain it")
     private @Nullable String value;
 
     @Option(
@@ -45,7 +45,7 @@ final class FilterOptions {
     @Option(
             names = "--type",
             paramLabel = "invoke|ok|fail|info",
-            description = "only requests (invoke), or one kind of result")
+            description = "only this type (invoke: request, info: unknown result)")
     private HistoryEvent.@Nullable Type type;
 
     @Option(
@@ -63,7 +63,7 @@ final class FilterOptions {
             description = "only requests to and answers from this node")
     private @Nullable String node;
 
-    /** Returns the filter, or fails with bad usage. */
+    /** Returns the filter. Throws a usage error if an option is invalid. */
     HistoryIndex.Filter filter(Histories histories) {
         Long number = null;
         if (process != null) {

@@ -30,8 +30,8 @@ public final class HistoryCheck {
     private static final int HEAP_PER_BYTE = 5;
 
     /**
-     * If the events need more than this multiple of the search's memory budget, they are checked in
-     * parts.
+     * A history is checked in parts if its events need more than this many times the checker's
+     * memory budget.
      */
     private static final int EVENTS_PER_SEARCH_BYTE = 4;
 
@@ -105,7 +105,7 @@ public final class HistoryCheck {
 
     private Result judged(boolean linearization) throws IOException {
         HistoryFormat format = HistoryFormat.detect(file);
-        // The events may use half of the heap. The search needs the other half.
+        // The events may use half of the heap. The checker needs the other half.
         long fits = Runtime.getRuntime().maxMemory() / 2;
         if (linearization) {
             return inMemory(format, fits, true);

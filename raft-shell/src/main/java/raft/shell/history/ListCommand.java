@@ -47,14 +47,14 @@ public final class ListCommand implements Callable<Integer> {
             names = "--verdict",
             paramLabel = "VERDICT",
             completionCandidates = Verdicts.class,
-            description = "only runs with this verdict")
+            description = "list only runs with this verdict")
     private @Nullable String verdict;
 
     @Option(
             names = "--workload",
             paramLabel = "WORKLOAD",
             completionCandidates = Candidates.WorkloadNames.class,
-            description = "only runs with this workload")
+            description = "list only runs with this workload")
     private @Nullable String workload;
 
     @Option(
@@ -67,13 +67,13 @@ public final class ListCommand implements Callable<Integer> {
             names = "--bug",
             paramLabel = "ID",
             completionCandidates = Candidates.Bugs.class,
-            description = "only runs of our node with this planted bug")
+            description = "list only runs with this planted bug")
     private @Nullable String bug;
 
     @Option(
             names = "--search",
             paramLabel = "TEXT",
-            description = "only runs whose name or summary contains this text")
+            description = "list only runs with TEXT in their name or summary")
     private @Nullable String search;
 
     @Option(
@@ -117,10 +117,10 @@ public final class ListCommand implements Callable<Integer> {
         }
         int width = histories.width();
         int nameWidth = shown.stream().mapToInt(run -> run.name().length()).max().orElse(10);
-        nameWidth = Math.clamp(nameWidth, 10, Math.max(20, width - 48));
-        String form = "%-" + nameWidth + "s %-10s %-6s %1s %8s %6s %s";
+        nameWidth = Math.clamp(nameWidth, 10, Math.max(20, width - 53));
+        String form = "%-" + nameWidth + "s %-10s %-7s %5s %8s %6s %s";
         out.println(
-                String.format(form, "run", "verdict", "on", "n", "ops", "time", "faults")
+                String.format(form, "run", "verdict", "cluster", "nodes", "ops", "time", "faults")
                         .stripTrailing());
         for (RunSummary run : shown) {
             String line =
@@ -167,8 +167,9 @@ public final class ListCommand implements Callable<Integer> {
                 .contains(text);
     }
 
-    private static String shortVerdict(String verdict) {
-        return verdict.equals("insufficient-evidence") ? "too-little" : verdict;
+    /** Returns a verdict in at most ten characters, for a table. */
+    public static String shortVerdict(String verdict) {
+        return verdict.equals("insufficient-evidence") ? "unproven" : verdict;
     }
 
     private static String time(double seconds) {

@@ -61,9 +61,9 @@ final class ModelLoader {
                     e);
         } catch (ReflectiveOperationException | LinkageError e) {
             throw new IllegalArgumentException(
-                    "the class "
+                    "cannot load the class "
                             + name
-                            + " needs a public constructor without parameters ("
+                            + " or call its public constructor without parameters ("
                             + e
                             + ")",
                     e);

@@ -32,7 +32,7 @@ import java.util.concurrent.Callable;
             "  ./raft history show --timeline --since 9s --until 9.2s"
         })
 final class ShowCommand implements Callable<Integer> {
-    /** Time to show before and after the event that {@code --around} names. */
+    /** {@code --around} shows this much time before and after its event. */
     private static final long AROUND_NANOS = 50_000_000;
 
     @Parameters(
@@ -159,11 +159,13 @@ final class ShowCommand implements Callable<Integer> {
         if (!histories.json() && to - from < found.length) {
             out.printf(
                     Locale.ROOT,
-                    "%d to %d of %d; %s--count 0 shows all%n",
+                    "showing %d to %d of %d; %s--count 0 shows all%n",
                     from + 1,
                     to,
                     found.length,
-                    to < found.length ? "--page " + (from / count + 2) + " shows the next, " : "");
+                    to < found.length
+                            ? "--page " + (from / count + 2) + " shows the next page, "
+                            : "");
         } else if (!histories.json() && found.length == 0) {
             out.println("no event matches");
         }

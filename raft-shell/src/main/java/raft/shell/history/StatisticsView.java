@@ -43,8 +43,8 @@ final class StatisticsView {
         int width = histories.width();
         out.printf(
                 Locale.ROOT,
-                "%d operations by %d processes on %d keys in %.1f s, %.0f per second, %.0f %%"
-                        + " overlap%n",
+                "%d operations by %d processes on %d keys in %.1f s, %.0f per second%n"
+                        + "%.0f %% of operations overlapped another%n",
                 statistics.operations(),
                 statistics.processCount(),
                 statistics.keyCount(),

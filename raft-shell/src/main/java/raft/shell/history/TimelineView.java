@@ -55,7 +55,7 @@ final class TimelineView {
         logs(begin, end);
     }
 
-    /** Prints the nodes' log lines if they are few, otherwise only their number. */
+    /** Prints the lines that the nodes logged. If there are many, prints only their count. */
     private void logs(long begin, long end) {
         List<NodeLogLines.Line> lines = histories.logs(run, begin, end);
         if (lines.isEmpty()) {

@@ -8,7 +8,7 @@ import raft.harness.faults.FaultOutcome;
  *
  * @param words the command that injected it
  * @param outcome evidence for its effect
- * @param sinceNanos time of its injection by the cluster's clock
+ * @param sinceNanos when it was injected, on the cluster's clock
  */
 public record FaultInForce(
         String words, ActiveFault fault, FaultOutcome outcome, long sinceNanos) {}

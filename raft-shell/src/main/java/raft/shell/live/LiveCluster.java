@@ -60,7 +60,8 @@ public final class LiveCluster implements AutoCloseable {
     public static final long TYPED_PROCESSES = 100;
 
     /**
-     * First process number of the user's clients in a run from 'load', which has its own clients.
+     * First process number of the user's clients if the run was opened with 'load'. The run's own
+     * clients have lower numbers.
      */
     private static final long BESIDE_LOADED = 100_000;
 
@@ -98,7 +99,7 @@ public final class LiveCluster implements AutoCloseable {
     private boolean brokenAnnounced;
     private @Nullable Background running;
 
-    /** The stopped workload, until its pending operations have ended. */
+    /** The workload that was stopped last. It may still have pending operations. */
     private @Nullable Background ending;
 
     private int workloadCount;
@@ -160,7 +161,7 @@ public final class LiveCluster implements AutoCloseable {
         return folder;
     }
 
-    /** Returns the last known status of all nodes, at most half a second old. */
+    /** Returns the last known status of all nodes. */
     public List<NodeStatus> latest() {
         return latest;
     }
@@ -378,7 +379,7 @@ public final class LiveCluster implements AutoCloseable {
                 ignored -> {
                     ActiveFault fault = known.get(id[0]);
                     if (fault == null) {
-                        throw new UsageException("you went back in time before the fault started");
+                        throw new UsageException("you went back to before the start of the fault");
                     }
                     return new FaultInForce(typed, fault, outcome, cluster.nowNanos());
                 });

@@ -60,7 +60,7 @@ final class Observer {
 
     /**
      * Returns a line if several nodes claim to be leader, unless the previous call saw the same
-     * claims. After a partition this state is so brief that a user would miss it in 'status'.
+     * claims. Such claims can be so brief that a user would miss them in 'status'.
      *
      * @param leaders the term of each node that claims to be leader
      */

@@ -40,8 +40,8 @@ public final class Session implements AutoCloseable {
     public record Origin(String command, @Nullable String bug, String program) {}
 
     /**
-     * A moment saved by 'branch': all requests to the simulation ({@link Decision}), and the number
-     * of the current event.
+     * A moment saved by 'branch': the run's list of {@link Decision}s, and the number of the
+     * current event.
      */
     public record Kept(List<Decision> decisions, long event) {
         public Kept {
@@ -167,18 +167,10 @@ public final class Session implements AutoCloseable {
      * Starts a cluster and its recording. Calls {@link #down} first.
      *
      * @param kind "docker", "sim" or "bin"
-     * @param speed simulated seconds per second
-     * @param loaded whether the run was opened with 'load' and so has its own clients
      * @throws IOException if the run's folder cannot be written
      */
     public LiveCluster take(
-            String kind,
-            List<String> nodes,
-            long seed,
-            Origin began,
-            double speed,
-            boolean loaded,
-            FolderMaker maker)
+            String kind, List<String> nodes, long seed, Origin began, FolderMaker maker)
             throws IOException {
         down();
         RunFolder folder = RunFolder.create(histories, "shell", seed, Instant.now());
@@ -221,7 +213,7 @@ public final class Session implements AutoCloseable {
         LiveCluster make(Path folder, HistoryHeader header) throws IOException;
     }
 
-    /** Saves a line that the user typed, beside the history. */
+    /** Appends a command line to session.raft in the run's folder. */
     public void note(String line) {
         LiveCluster up = cluster;
         if (up == null) {
@@ -262,7 +254,7 @@ public final class Session implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException | UsageException e) {
-            announce("the recorded run cannot be repeated: " + e.getMessage());
+            announce("this session cannot be saved for replay: " + e.getMessage());
         }
     }
 
@@ -283,7 +275,7 @@ public final class Session implements AutoCloseable {
         return false;
     }
 
-    /** Sets the action of {@link #showAtOnce}. Normally, the prompt holds output back. */
+    /** Sets the action of {@link #showAtOnce}. */
     public void onShowAtOnce(Runnable action) {
         showAtOnce = action;
     }
@@ -297,7 +289,7 @@ public final class Session implements AutoCloseable {
         terminal = prompt;
     }
 
-    /** Shows the output of the running command at once. For commands that run until Ctrl-C. */
+    /** Shows the running command's output without buffering. For commands that run until Ctrl-C. */
     public void showAtOnce() {
         showAtOnce.run();
     }

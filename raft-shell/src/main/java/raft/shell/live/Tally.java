@@ -9,7 +9,7 @@ package raft.shell.live;
  */
 public record Tally(
         String workload, long started, long ok, long unequal, long failed, long unknown) {
-    /** Returns a short summary, without the outcomes that never occurred. */
+    /** Returns a short summary, for example "120 ok, 3 unknown". */
     public String words() {
         return ok
                 + " ok"

@@ -32,7 +32,7 @@ final class CommandOutput extends Writer {
     private boolean holding;
     private long heldSinceNanos;
 
-    /** The running command until its first output is shown, then null. */
+    /** The command that is running; null as soon as it has shown any output. */
     private @Nullable String silentCommand;
 
     private long startNanos;
@@ -40,7 +40,7 @@ final class CommandOutput extends Writer {
 
     /**
      * @param pager shows long output; null to never page
-     * @param rows longest output that is shown without a pager
+     * @param rows output with more lines than this goes to the pager
      */
     CommandOutput(Writer terminal, @Nullable Consumer<String> pager, IntSupplier rows) {
         this.terminal = terminal;

@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Shows long output in {@code $PAGER}, in {@code less}, or in JLine's pager if there is no less.
+ * Shows long output in {@code $PAGER} (default: {@code less}). If that program is missing, this
+ * class uses JLine's pager.
  */
 public final class Pager implements Consumer<String> {
     /** Exit status of {@code sh} for an unknown program. */

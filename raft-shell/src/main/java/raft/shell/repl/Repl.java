@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
  * The prompt: reads a line, runs it, and repeats.
  *
  * <p>The cluster's events appear above the input line, and its status below. Ctrl-C ends the
- * running command or clears the line. Only Ctrl-D and {@code exit} leave the shell.
+ * running command or clears the line. Ctrl-D and {@code exit} leave the shell.
  */
 public final class Repl {
     private static final long STATUS_EVERY_MILLIS = 250;
@@ -65,7 +65,7 @@ public final class Repl {
     /** Whether the user pressed Ctrl-C during a command. The echoed ^C then needs a newline. */
     private volatile boolean interrupted;
 
-    /** Receives the output of commands, and events while a command runs. */
+    /** Receives the output of commands. While a command runs, the cluster's events go here too. */
     private volatile PrintWriter answers;
 
     /**
@@ -129,7 +129,8 @@ public final class Repl {
             // prints.
             Status bottom = Status.getStatus(terminal);
             if (bottom != null) {
-                // The first update scrolls the screen, which could hide the welcome.
+                // The first update scrolls the screen, so do it before printing the welcome
+                // message.
                 bottom.update(List.of(statusLine()));
                 Thread.ofPlatform().daemon().name("status-line").start(() -> tick(reader, bottom));
             }

@@ -50,8 +50,8 @@ final class ComposeOptions {
             names = "--leader",
             paramLabel = "URL|COMMAND",
             description =
-                    "with --compose: asks if a node leads (yes: HTTP 200 or exit status 0);"
-                            + " {address} becomes its host:port")
+                    "with --compose: must give HTTP 200 or exit 0 only for the leader;"
+                            + " {address} is a node's host:port")
     @Nullable String leader;
 
     private @Nullable ComposedSystem system;

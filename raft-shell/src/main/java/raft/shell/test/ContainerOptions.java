@@ -29,7 +29,7 @@ final class ContainerOptions {
             names = "--startup",
             paramLabel = "DURATION",
             converter = DurationOption.class,
-            description = "how long a container may take to start (default: 60s)")
+            description = "how long a node may take to start (default: 60s)")
     @Nullable Duration startup;
 
     @Option(

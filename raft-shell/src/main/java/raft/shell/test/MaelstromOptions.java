@@ -67,7 +67,7 @@ final class MaelstromOptions {
         return new SimOptions.Network(nanos, nanos, 0, nanos, 0, 0);
     }
 
-    /** Reads a number of nodes, or their names as in Jepsen and Maelstrom: n1,n2,n3. */
+    /** Reads a number of nodes, or a list of node names such as n1,n2,n3. */
     static final class NodeCount implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {

@@ -47,13 +47,17 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** {@code ./raft nightly}: a matrix of tests within a budget. */
+/**
+ * {@code ./raft nightly}: runs a matrix of tests within a time budget. One such series of tests is
+ * called a night.
+ */
 @Command(
         name = "nightly",
         mixinStandardHelpOptions = true,
         header = "Run a matrix of tests until the time budget is used up",
         description = {
             "Run a matrix of tests, round after round with new seeds, until the budget is used up.",
+            "One such series of tests is called a night.",
             "To resume an interrupted night, run the same command again within 12 hours."
         },
         footer = {
@@ -146,7 +150,7 @@ public final class NightlyCommand implements Callable<Integer> {
             paramLabel = "ID",
             completionCandidates = Candidates.Bugs.class,
             description =
-                    "planted bug that the lab must find before the tests, to prove that it works;"
+                    "planted bug that the lab must find first, as a self-test;"
                             + " 'none' skips this (default: L1 in Docker, C6 in the simulation)")
     private String canary = "auto";
 
@@ -187,7 +191,7 @@ public final class NightlyCommand implements Callable<Integer> {
             return shards.collect(histories.root(), sharedOptions(), this::merge);
         }
         NightOptions options = options();
-        // Ctrl-C also ends the running test, and keeps all results so far.
+        // Ctrl-C ends the night and the running test. All results so far are kept.
         Thread hook = new Thread(this::stopAndWait, "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         try (ProgressLine line = ProgressLine.onStandardError(histories.err(), "")) {
@@ -256,7 +260,11 @@ public final class NightlyCommand implements Callable<Integer> {
 
         @Override
         public void begins(Path folder, boolean resumed) {
-            histories.err().println((resumed ? "Continuing the night in " : "Night in ") + folder);
+            histories
+                    .err()
+                    .println(
+                            (resumed ? "Continuing the night in " : "Starting a night in ")
+                                    + folder);
             histories.err().flush();
         }
 
@@ -450,16 +458,14 @@ public final class NightlyCommand implements Callable<Integer> {
             String result =
                     run.isCanary()
                             ? run.passed() ? "found" : "missed"
-                            : run.verdict().equals(Outcome.INSUFFICIENT_EVIDENCE.label())
-                                    ? "too little"
-                                    : run.verdict();
+                            : ListCommand.shortVerdict(run.verdict());
             String test = run.cell() + (run.isCanary() ? ": planted bug " + run.plantedBug() : "");
             String line =
                     String.format(
                             Locale.ROOT, "%-10s %4.0f s  %s", result, run.wallSeconds(), test);
             out.println(ListCommand.cut(line, histories.width()));
             if (!run.passed()) {
-                String known = run.known() ? "Known: " : "";
+                String known = run.known() ? "Known failure: " : "";
                 out.println(ListCommand.cut("  " + known + run.why(), histories.width()));
                 out.println("  " + run.explain());
             }

@@ -18,7 +18,7 @@ import java.util.Set;
 
 /** The option {@code --bin}, for all commands that can run a program of the user. */
 public final class ProgramOptions {
-    /** Workloads that Maelstrom's protocol supports. */
+    /** Workloads that {@code --bin} supports. */
     private static final Set<String> WORKLOADS = Set.of("register", "cas-register", "echo");
 
     @Option(
@@ -97,7 +97,7 @@ public final class ProgramOptions {
         String name = workload.replaceFirst(":.*", "");
         if (!WORKLOADS.contains(name)) {
             throw new UsageException(
-                    "Maelstrom's protocol does not have the workload '"
+                    "--bin does not support the workload '"
                             + name
                             + "'; use register, cas-register or echo");
         }

@@ -29,7 +29,7 @@ public final class ProgramTest {
     /** The name that a run's results use for a cluster of programs. */
     public static final String KIND = "bin";
 
-    /** Minimum client timeout if the program runs in real time, as in Maelstrom. */
+    /** Minimum client timeout for a program that runs in real time. */
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
 
     /** Length of a trial run that is done twice, to check that a seed repeats the run. */
@@ -127,7 +127,9 @@ public final class ProgramTest {
                 : saved.plan().faults().getFirst().order().stream().sorted().toList();
     }
 
-    /** Returns the default faults: kills only if the program saves its state on disk. */
+    /**
+     * Returns the default faults. They include kills only if the program saves its state on disk.
+     */
     String usualFaults() {
         return options.abilities().disk() ? "partition,kill,pause" : "partition,pause";
     }
@@ -181,7 +183,7 @@ public final class ProgramTest {
                 progress);
     }
 
-    /** Returns the options of the simulated network. */
+    /** Returns the simulation options of the run, which include those of the network. */
     SimOptions simulated(long seed, int nodes) {
         Scenario repeated = saved;
         if (repeated != null) {
@@ -210,9 +212,9 @@ public final class ProgramTest {
     String searchMore(String workload, int nodes, Results results) {
         if (isGiven() && !options.abilities().steps() && nodes > 1 && !results.faults().isEmpty()) {
             return results.leaders().isEmpty()
-                    ? "No leader was known, so faults hit random nodes. To aim them, let your"
-                            + " program\n"
-                            + "report its role in a 'step' message (docs/programs.md)."
+                    ? "No leader was known, so faults hit random nodes. To target the leader, let"
+                            + " your\n"
+                            + "program report its role in a 'step' message (docs/programs.md)."
                     : "One run proves little. Try other seeds, and these faults:\n"
                             + "  --faults partition-leader-chase      many elections with outdated"
                             + " candidates\n"
@@ -231,7 +233,9 @@ public final class ProgramTest {
         return chapter == null ? "" : " --chapter " + chapter;
     }
 
-    /** Returns the options that repeat the run. */
+    /**
+     * Returns the options about the program and its nodes, for the command that repeats the run.
+     */
     String words(int nodes) {
         return options.words()
                 + (maelstrom.nodeCount == null ? " --nodes " : " --node-count ")
@@ -241,7 +245,7 @@ public final class ProgramTest {
                 + (replay == null ? "" : " --replay " + replay);
     }
 
-    /** Returns the arguments of the program, which must come last. */
+    /** Returns the arguments of the program. They must come last in a command line. */
     String arguments() {
         return maelstrom.arguments.isEmpty() ? "" : " -- " + String.join(" ", maelstrom.arguments);
     }

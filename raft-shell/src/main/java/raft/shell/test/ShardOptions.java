@@ -38,7 +38,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Options for searches that are too long for one machine. */
+/** Options that split a long search for bugs into parts (shards) for several machines. */
 final class ShardOptions {
     /** Options that are not passed on to the shards. */
     private static final Set<String> LOCAL =
@@ -81,14 +81,14 @@ final class ShardOptions {
             names = "--on",
             paramLabel = "swarm|kubernetes|github",
             description =
-                    "run all shards on a Docker Swarm; with --dry-run, print a job file for"
-                            + " Kubernetes or GitHub")
+                    "swarm: run all shards there; kubernetes, github: print a job file"
+                            + " (needs --dry-run)")
     private @Nullable Scheduler on;
 
     @Option(
             names = "--shards",
             paramLabel = "N",
-            description = "number of shards for --on (default: one per Swarm machine, otherwise 3)")
+            description = "number of shards for --on (default: 3; on a Swarm, one per machine)")
     private @Nullable Integer shards;
 
     @Option(
@@ -117,7 +117,7 @@ final class ShardOptions {
     /** Maximum number of shards that the search can be split into. */
     int shardsMax = 1000;
 
-    /** Reads "1/3". */
+    /** Parses a shard such as "1/3". */
     static final class ShardConverter implements ITypeConverter<Shard> {
         @Override
         public Shard convert(String text) {
@@ -207,7 +207,7 @@ final class ShardOptions {
                 return ExitStatus.VALID;
             }
             Path logs = Files.createDirectories(root.resolve("shards-" + swarm.run()));
-            err().println("Results of finished shards are in " + logs);
+            err().println("Collecting the results of the shards in " + logs);
             Thread hook = new Thread(swarm::close, "stop");
             Runtime.getRuntime().addShutdownHook(hook);
             try (ProgressLine line = ProgressLine.onStandardError(err(), "")) {

@@ -167,7 +167,7 @@ public final class SimCommand implements Runnable {
                 names = {"-w", "--workload"},
                 paramLabel = "WORKLOAD[:K=V]",
                 completionCandidates = Candidates.WorkloadNames.class,
-                description = "what clients do (default: the seed chooses)")
+                description = "what clients do (default: the seed chooses; with --bin: register)")
         @Nullable String workload;
 
         @Option(
@@ -225,7 +225,7 @@ public final class SimCommand implements Runnable {
 
         @Option(
                 names = "--check",
-                description = "repeat the run and check that all events are the same")
+                description = "check that repeating the run gives the same events")
         boolean check;
 
         @Spec
@@ -380,7 +380,7 @@ public final class SimCommand implements Runnable {
                 paramLabel = "DURATION",
                 converter = SecondsOption.class,
                 defaultValue = "60",
-                description = "real time for the search (default: 60s)")
+                description = "real time for shrinking (default: 60s)")
         int budget;
 
         @Option(
@@ -451,8 +451,8 @@ public final class SimCommand implements Runnable {
             header = "Measure how many planted bugs are found",
             description = {
                 "Measure how many planted bugs are found, and check that harmless edits of the node"
-                    + " are not reported. The columns ops and faults give the size of the shrunk"
-                    + " failing run."
+                    + " are not reported as bugs. The columns ops and faults give the size of the"
+                    + " shrunk failing run."
             },
             footer = {
                 "Examples:",

@@ -42,7 +42,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * {@code ./raft sim run}: searches many seeds for failures. For each of up to three broken rules,
- * it shrinks the first seed that broke the rule.
+ * it shrinks the run of the first seed that broke the rule.
  *
  * <p>The exit status is 1 if something failed. It is 2 if a check ended without a verdict, a shard
  * is missing, or a large search never reached one of the situations that {@link Coverage} counts.
@@ -278,7 +278,7 @@ final class SimRunCommand implements Callable<Integer> {
                 Runtime.version().toString());
     }
 
-    /** Returns the options that a command needs to repeat a run, in addition to its scenario. */
+    /** Returns the command-line options that select the planted bug or the program. */
     private String options() {
         return SimCommand.bugWords(bug) + programs.words();
     }
@@ -383,8 +383,8 @@ final class SimRunCommand implements Callable<Integer> {
                             + ShortPath.argument(file)
                             + options()
                             + (difference.isEmpty()
-                                    ? "   (repeated with the same events)"
-                                    : "   (another run gave other events: " + difference + ")"));
+                                    ? "   (a second run gave the same events)"
+                                    : "   (a second run gave other events: " + difference + ")"));
         }
     }
 

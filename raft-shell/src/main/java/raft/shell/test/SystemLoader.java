@@ -28,7 +28,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the system that {@code --system} names: a built-in one, or the driver in a user's jar. */
+/**
+ * Finds the system that {@code --system} names: a built-in one, or a driver (an implementation of
+ * {@link SystemUnderTest}) in a user's jar.
+ */
 public final class SystemLoader {
     /** Our own node, which is not a {@link SystemUnderTest}. */
     static final String OURS = "raft";

@@ -186,8 +186,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             defaultValue = "200",
             paramLabel = "N",
             description =
-                    "total requests per second (default: 200; 100 if another store is tested with"
-                            + " faults)")
+                    "total requests per second (default: 200; 100 for --system, --image or"
+                            + " --compose with faults)")
     double rate;
 
     @Option(
@@ -196,8 +196,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             paramLabel = "N",
             converter = MaelstromOptions.Concurrency.Reader.class,
             description =
-                    "number of clients; 2n means two per node (default: 10; 20 if another store is"
-                            + " tested with faults)")
+                    "number of clients; 2n means two per node (default: 10; 20 for --system,"
+                            + " --image or --compose with faults)")
     MaelstromOptions.Concurrency clients = new MaelstromOptions.Concurrency(10, false);
 
     int concurrency;
@@ -526,7 +526,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         return file;
     }
 
-    /** Saves which situations a simulated run has reached. */
+    /** Saves a simulated run's coverage in its folder. */
     private void keepCoverage(Path folder) throws IOException {
         SimulatedCluster ran = simulated;
         if (ran != null) {

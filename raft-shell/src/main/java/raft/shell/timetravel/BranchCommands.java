@@ -32,8 +32,8 @@ public final class BranchCommands {
             footer = {
                 "",
                 "Examples:",
-                "  branch before            name this moment; if the name exists, go there",
-                "  branch before --again    reuse an existing name for this moment",
+                "  branch healthy           name this moment; if the name exists, go there",
+                "  branch healthy --again   reuse an existing name for this moment",
                 "  branch                   list all names"
             })
     public static final class Branch extends TravelCommand {
@@ -79,7 +79,7 @@ public final class BranchCommands {
                 if (isJson()) {
                     json(Map.of("kept", name));
                 }
-                sayInText("kept as " + name);
+                sayInText("this moment is now named " + name);
                 return 0;
             }
             boolean reached =
@@ -110,7 +110,7 @@ public final class BranchCommands {
             })
     public static final class Save extends TravelCommand {
         private static final String INCOMPLETE =
-                "lacks the requests of 'workload'; only a .json file repeats this run";
+                "omits the requests that 'workload' sent; only a .json file repeats this run";
 
         @Parameters(index = "0", arity = "0..1", paramLabel = "OUTFILE", description = "the file")
         @Nullable Path file;

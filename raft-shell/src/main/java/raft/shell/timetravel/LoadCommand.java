@@ -52,8 +52,7 @@ import java.util.function.Predicate;
         description = "Open a simulated run, so that you can step forwards and back in it.",
         footer = {
             "",
-            "After loading, the run is at its start. A seed gives the same run as './raft sim"
-                    + " replay SEED'.",
+            "A seed gives the same run as './raft sim" + " replay SEED'.",
             "",
             "Examples:",
             "  load 42",
@@ -78,7 +77,7 @@ public final class LoadCommand extends Verb {
             description = "our node with a planted bug, for example L1")
     @Nullable String bug;
 
-    @Option(names = "--find", description = "try seeds 1, 2, 3, … until one fails")
+    @Option(names = "--find", description = "try seeds 1 to 500 until one fails")
     boolean find;
 
     @Option(
@@ -216,7 +215,7 @@ public final class LoadCommand extends Verb {
             }
             if (System.nanoTime() - saidNanos > PROGRESS_NANOS) {
                 saidNanos = System.nanoTime();
-                session().announce("no failure up to seed " + seed + " …");
+                session().announce("no failure yet; trying seed " + seed + " …");
             }
             Scenario scenario = scenario(seed);
             Recorded recorded = isCheckable(scenario) ? Recorded.of(scenario, code) : null;
@@ -376,8 +375,6 @@ public final class LoadCommand extends Verb {
                         Scenario.members(options),
                         options.seed(),
                         origin,
-                        0,
-                        true,
                         (folder, header) ->
                                 new LiveCluster(
                                         ear -> new Travel(code, options, decisions, ear),

@@ -132,7 +132,7 @@ public final class MeddleCommands {
         @Parameters(
                 index = "0",
                 paramLabel = "EVENT",
-                description = "a label from 'pending'; or 'next' or n1->n3 for the next message")
+                description = "a label from 'pending'; 'next' and n1->n3 mean the next message")
         String which = "";
 
         /** Returns the change, or null if it does not apply to events of this sort. */
@@ -171,7 +171,7 @@ public final class MeddleCommands {
 
         private UsageException notPending() {
             return new UsageException(
-                    "no pending event is called '" + which + "'; 'pending' lists all");
+                    "no pending event is called '" + which + "'; 'pending' lists the events");
         }
 
         private Predicate<Occurrence> isMeant() {

@@ -99,7 +99,7 @@ public final class TravelCommands {
         @Parameters(
                 index = "0",
                 paramLabel = "violation|EVENT|TIME",
-                description = "violation, an event such as #41, or a time")
+                description = "'violation', an event such as #41, or a time")
         String place = "";
 
         @Override

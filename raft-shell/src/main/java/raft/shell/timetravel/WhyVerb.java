@@ -28,7 +28,8 @@ import java.util.Map;
             "",
             "Shows the last event that changed the field, then its cause, and so on."
                     + " 'goto #EVENT' goes to one of these events.",
-            "Fields: role, term, votedFor, leader, commit, last, snapshot, members, state.",
+            "Fields: role, term, votedFor, leader, commit, last (the last log entry), snapshot,"
+                    + " members, state.",
             "",
             "Examples:",
             "  why                 explain the violation, if there is one",
@@ -133,7 +134,7 @@ public final class WhyVerb extends TravelCommand {
         tell(story);
     }
 
-    /** Containers report why their roles changed, but not what caused other changes. */
+    /** Nodes in containers report why their roles changed, but not what caused other changes. */
     private void reportedRole(String node, String field) throws InterruptedException {
         if (!field.equals("role")) {
             throw new UsageException(

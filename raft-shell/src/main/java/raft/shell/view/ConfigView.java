@@ -13,7 +13,7 @@ import java.util.Map;
 
 /**
  * Shows the voters and learners that each node knows. A node uses a new configuration as soon as
- * its log contains the entry.
+ * that configuration is in its log.
  */
 public final class ConfigView {
     private static final JsonMapper JSON = JsonMapper.builder().build();

@@ -42,7 +42,10 @@ public final class LogView {
         }
         if (indices.isEmpty()) {
             if (problems.size() < logs.size()) {
-                lines.add(problems.isEmpty() ? "all logs are empty" : "the known logs are empty");
+                lines.add(
+                        problems.isEmpty()
+                                ? "all logs are empty"
+                                : "the logs that could be read are empty");
             }
             lines.addAll(problems);
             return lines;

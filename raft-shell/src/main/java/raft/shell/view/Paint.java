@@ -55,14 +55,14 @@ public final class Paint {
     /**
      * Colours a part of a log by its term; consecutive terms get different colours.
      *
-     * @param filled whether the colour is that of the background
+     * @param filled true to colour the background, false to colour the letters
      */
     public String term(long term, String text, boolean filled) {
         String colour = TERMS[(int) (term % TERMS.length)];
         return sgr(filled ? "30;48;5;" + colour : "38;5;" + colour, text);
     }
 
-    /** Colours the announcement of an event. */
+    /** Colours a line that reports an event in the cluster, such as an election. */
     public String event(String line) {
         if (line.contains("became leader")) {
             return role("leader", line);

@@ -104,11 +104,11 @@ public final class StatusView {
     }
 
     /**
-     * Returns a warning if the nodes differ in which leader, of which term, they know.
+     * Returns a warning if the nodes name different leaders or terms, or if only some name a
+     * leader.
      *
-     * <p>The nodes disagree if two of them claim to be leader, or if they name two leaders of one
-     * term. Otherwise, some have just not heard of the newest leader yet. A node that knows no
-     * leader causes a warning only if another node reports one.
+     * <p>The warning says "disagree" if two nodes claim to be leader, or if the nodes name two
+     * leaders of one term. Otherwise, some nodes have just not heard of the newest leader yet.
      */
     private static List<String> disagreement(List<NodeStatus> nodes, int width, Paint paint) {
         Map<Side, List<String>> sides = new LinkedHashMap<>();

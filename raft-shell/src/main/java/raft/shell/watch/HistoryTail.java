@@ -96,7 +96,7 @@ final class HistoryTail {
         return List.copyOf(faults.values());
     }
 
-    /** Returns null if no request ended lately. */
+    /** Returns null if no request ended in the last five seconds. */
     @Nullable Traffic traffic() {
         if (recent.isEmpty()) {
             return null;

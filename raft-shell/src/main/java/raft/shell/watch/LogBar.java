@@ -12,8 +12,8 @@ import java.util.Map;
 /**
  * Draws the newest part of each log as a bar, for example {@code 1█████2███░░}.
  *
- * <p>A column shows the same index in all bars, so differences are easy to see. A number marks
- * where that term begins. Entries after the commit index are shaded.
+ * <p>A column shows the same index in all bars, so differences are easy to see. Each term's part of
+ * a bar begins with the term's number. Entries after the commit index are shaded.
  *
  * @param first the first index in the bars
  * @param entries entries per cell (one character of a bar), if the logs are long

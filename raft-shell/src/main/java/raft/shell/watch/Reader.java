@@ -45,10 +45,7 @@ final class Reader {
 
     private static final Set<String> TOPICS = Set.of("role", "state", "truncate", "config");
 
-    /**
-     * Reading starts up to this many entries before the end of the longest log, so that a node that
-     * fell behind is still visible.
-     */
+    /** How far to read back from the end of the longest log, to show a node that fell behind. */
     private static final int ENTRIES_MAX = 600;
 
     private static final int ENTRIES_MIN = 200;
@@ -306,7 +303,10 @@ final class Reader {
         return messages;
     }
 
-    /** Returns the latest changes and, while the time stands still, also the very last event. */
+    /**
+     * Returns the latest changes and faults. If time is stopped, it adds the simulation's last
+     * event.
+     */
     private static List<Event> events(Travel travel, boolean stopped) {
         long count = travel.eventCount();
         Transition before = new Transition("", Math.max(0, count - MOMENTS), 0, "", 0, "", "");

@@ -239,7 +239,7 @@ final class Screen {
         };
     }
 
-    /** Returns the role, in capitals for the leader and for nodes that a fault stopped. */
+    /** Returns the node's role, or its state if the node is not up. */
     static String role(Node node, Snapshot now) {
         return switch (node.state()) {
             case DEAD -> "DEAD";

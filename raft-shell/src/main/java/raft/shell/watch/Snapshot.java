@@ -71,7 +71,7 @@ record Snapshot(
     /**
      * An active fault.
      *
-     * @param name the command or the kind of fault
+     * @param name the shell command that injected the fault, or the kind of fault
      * @param action its {@link raft.harness.faults.FaultAction} as text, as in a history
      */
     record Fault(String name, String action) {

@@ -26,7 +26,8 @@ record Traffic(double ok, double failed, double unknown, long p99Nanos) {
     static final long LONGEST_NANOS = 30_000_000_000L;
 
     /**
-     * @param events the end of a history, at least the last {@link #LONGEST_NANOS}
+     * @param events the latest events of a history; they must go back at least {@link
+     *     #LONGEST_NANOS}
      * @return null if no request ended in the last five seconds
      */
     static @Nullable Traffic of(List<HistoryEvent> events, long nowNanos) {

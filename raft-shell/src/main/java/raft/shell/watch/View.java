@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * What the user chose to see.
+ * The part of the watch screen that depends on the user's key presses.
  *
  * @param chosen the node that the next key press acts on, or null if none is chosen
  * @param answer one line about the result of the last key press, or ""
- * @param panel text that covers the cluster until the next key press; empty for none
+ * @param panel text shown instead of the cluster until the next key press; empty for none
  */
 record View(@Nullable String chosen, String answer, List<String> panel) {
     static final View START = new View(null, "", List.of());

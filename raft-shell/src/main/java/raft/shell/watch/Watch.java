@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The loop of {@code watch}: draws the cluster and reads keys.
+ * The loop of {@code watch}: draws the cluster and reads the keyboard.
  *
  * <p>Keys run the shell's verbs. A verb can take seconds, for example until a fault is proven, and
  * reading the log of a hanging node is slow. So one thread runs verbs, another reads the cluster,
@@ -51,7 +51,7 @@ public final class Watch {
 
     private static final List<String> HELP =
             List.of(
-                    "Keys run the shell's verbs, on the leader or on the node that you chose.",
+                    "Keys run shell commands on the node that you chose, or else on the leader.",
                     "",
                     "  p        partition: cut the node off from all others",
                     "  k        kill the node",

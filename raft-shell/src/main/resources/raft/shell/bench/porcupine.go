@@ -82,7 +82,7 @@ func number(value string) int64 {
 	return n
 }
 
-// Adds an element to a sorted list in text form, or removes it.
+// Adds an element to a sorted, comma-separated list, or removes the element.
 func changed(state string, element string, adds bool) string {
 	list := strings.Split(strings.TrimSuffix(state, ","), ",")
 	if state == "" {

@@ -100,7 +100,7 @@ final class ScreenTest {
                 "");
     }
 
-    /** More than fits: nine nodes, six faults, a broken rule and many messages. */
+    /** Too much for the screen: nine nodes, six faults, a broken rule and many messages. */
     private static Snapshot crowded() {
         Snapshot small = partition();
         return new Snapshot(

@@ -19,7 +19,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Requests per second and active faults, from a history that is still being written. */
+/**
+ * Tests reading the request rate and the active faults from a history that is still being written.
+ */
 final class TrafficTest {
     private static final long MILLI = 1_000_000;
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Gives each test method its own {@link HistoryRecorder}, and checks the history after the method.
- * If the method itself fails too, JUnit reports both failures.
+ * If both the method and the check fail, JUnit reports both failures.
  */
 public final class HistoryExtension implements ParameterResolver, AfterTestExecutionCallback {
     private static final Namespace NAMESPACE = Namespace.create(HistoryExtension.class);

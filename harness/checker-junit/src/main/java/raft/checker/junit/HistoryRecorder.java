@@ -56,8 +56,9 @@ import java.util.concurrent.Future;
  * }
  * }</pre>
  *
- * <p>The names of the operations are those of the model: by default "read", "write" and "cas". If
- * an operation throws an exception, it may or may not have happened.
+ * <p>The {@link #model(Model) model} defines the operations and their correct answers. The default
+ * is a register with "read", "write" and "cas". If an operation throws an exception, it may or may
+ * not have happened.
  */
 public final class HistoryRecorder {
     /** An operation of a client, such as a request to a server. */

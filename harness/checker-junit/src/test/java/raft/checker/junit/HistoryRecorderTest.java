@@ -61,7 +61,7 @@ class HistoryRecorderTest {
                 });
     }
 
-    /** The tests in this class fail, so only {@link #aFailureExplainsItself} runs them. */
+    /** These tests fail on purpose. Only {@link #aFailureExplainsItself} runs them. */
     @ExtendWith(HistoryExtension.class)
     static class Failing {
         @Test

@@ -7,9 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Reads the part of EDN that histories use. Keywords and symbols become texts without their colon.
- * Sets, lists and vectors become Seqs, and a map becomes a Seq of [key, value] pairs. Tags are
- * dropped.
+ * Reads the subset of EDN, Clojure's data format, that histories use. A symbol or a keyword
+ * (without its colon) becomes a {@link Value.Text}. A set, list or vector becomes a {@link
+ * Value.Seq}, and a map becomes a Seq of [key, value] pairs. Tags are dropped.
  */
 final class Edn {
     private static final String DELIMITERS = " \t\r\n\f,;\"()[]{}";

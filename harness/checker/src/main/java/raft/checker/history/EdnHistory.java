@@ -83,7 +83,7 @@ final class EdnHistory {
             openValues.put(process, value);
         } else if (process >= 0) {
             Value asked = openValues.remove(process);
-            // A completion without a result keeps the invocation's value.
+            // A completion keeps the invocation's value, unless it is an :ok with a :value.
             boolean learnt = type == HistoryEvent.Type.OK && given != null;
             value = learnt || asked == null ? value : asked;
         }
@@ -148,8 +148,8 @@ final class EdnHistory {
     }
 
     /**
-     * Returns the only micro-operation [kind key value] of a transaction, or null unless it is a
-     * single append, read or write.
+     * Returns the only micro-operation [kind key value] of a transaction. Returns null if the
+     * transaction is not a single append, read or write.
      */
     private static @Nullable List<Value> single(Value transaction) {
         return transaction instanceof Value.Seq(List<Value> all)

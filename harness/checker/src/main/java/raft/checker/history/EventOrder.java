@@ -19,11 +19,19 @@ final class EventOrder {
         HistoryEvent last = before;
         before = event;
         if (last != null && event.index() <= last.index()) {
-            return "event " + event.index() + " comes after event " + last.index();
+            return "event "
+                    + event.index()
+                    + " comes after event "
+                    + last.index()
+                    + ", but indexes must increase";
         }
         // Time 0 is always accepted, because it can mean that the time is unknown.
         if (last != null && event.timeNanos() < last.timeNanos() && event.timeNanos() != 0) {
-            return "time " + event.timeNanos() + " comes after time " + last.timeNanos();
+            return "time "
+                    + event.timeNanos()
+                    + " comes after time "
+                    + last.timeNanos()
+                    + ", but times must not decrease";
         }
         return problemOf(event);
     }

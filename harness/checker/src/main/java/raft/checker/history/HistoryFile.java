@@ -17,7 +17,7 @@ import java.util.function.LongConsumer;
  *
  * <p>If a file has no header, the first pass over its events determines the model. That pass also
  * finds out whether the operations store [key value] pairs, as in many Jepsen histories. If the
- * format does not order the operations by time, that pass sorts them into temporary files.
+ * format does not order the operations by time, {@link #stream} sorts them in temporary files.
  */
 public final class HistoryFile implements Closeable {
     private final Path path;
@@ -33,7 +33,7 @@ public final class HistoryFile implements Closeable {
     /**
      * Reads the whole file into memory.
      *
-     * @param warnings receives one sentence for each suspicious line
+     * @param warnings receives one sentence for each suspicious line of a JSON Lines file
      * @param watch receives the number of bytes read (after decompression) from time to time. To
      *     stop the reading, it may throw an unchecked exception
      */

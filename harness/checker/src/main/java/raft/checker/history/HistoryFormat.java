@@ -14,8 +14,8 @@ public enum HistoryFormat {
     JSON_LINES,
     /**
      * Jepsen's history.edn: maps with :process, :type, :f and :value, one per line or all in one
-     * vector. If the value of every client operation is a pair [key value] (jepsen.independent),
-     * the pair is read as the operation's key and value.
+     * vector. The [key value] pairs of jepsen.independent are split into the operation's key and
+     * value.
      */
     EDN,
     /** Jepsen's log lines: {@code INFO jepsen.util - 0 :invoke :write 3}. */

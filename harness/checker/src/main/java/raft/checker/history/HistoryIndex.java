@@ -30,8 +30,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A history for display, with fast filters. The fields that filters and charts need are kept in
- * columns. The events themselves are read from the file only when they are needed.
+ * An index for showing and filtering a history. The index is a table with one row per event. Its
+ * columns are the fields that filters and charts need. From a plain JSON Lines file, complete
+ * events are read only on demand.
  *
  * <p>For a large file the columns are saved beside it as {@code <file>.index}. They are reused
  * until the history's size or modification time changes. So a command such as {@code history show}
@@ -251,7 +252,10 @@ public final class HistoryIndex implements AutoCloseable {
         }
     }
 
-    /** Numbers the distinct names of a column. A column has room for only {@code most} numbers. */
+    /**
+     * Gives a number to each distinct name in a column. A column has room for only {@code most}
+     * numbers.
+     */
     private static final class Names<T> {
         private final Map<T, Integer> numbers = new HashMap<>();
         private final List<T> names = new ArrayList<>();

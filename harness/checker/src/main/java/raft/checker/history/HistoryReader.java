@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Reads histories in the lab's own JSON Lines format. An incomplete last line is only a warning,
- * because a killed harness can leave one. Every other mistake is a {@link HistoryFormatException}
- * with line and column.
+ * Reads histories in the lab's own JSON Lines format. A killed harness can leave the last line
+ * incomplete, so that causes only a warning. Every other mistake is a {@link
+ * HistoryFormatException} with line and column.
  */
 public final class HistoryReader {
     private HistoryReader() {}
@@ -20,7 +20,7 @@ public final class HistoryReader {
         return read(file, warning -> {});
     }
 
-    /** Reads a whole history; {@code warnings} receives one sentence for each oddity. */
+    /** Reads a whole history; {@code warnings} receives each warning as one sentence. */
     public static History read(Path file, Consumer<String> warnings) throws IOException {
         return read(file, warnings, bytes -> {});
     }
@@ -63,7 +63,7 @@ public final class HistoryReader {
                                 file
                                         + ":"
                                         + lineNumber
-                                        + ": the last line is torn and was left out");
+                                        + ": the last line is incomplete and was left out");
                         return;
                     }
                     throw e;
@@ -126,7 +126,7 @@ public final class HistoryReader {
         }
         if (schema != HistoryHeader.SCHEMA && lenient) {
             warnings.accept(
-                    "it has schema "
+                    "the history has schema "
                             + schema
                             + ", but this version knows only "
                             + HistoryHeader.SCHEMA

@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
  * 3}, {@code … jepsen.util: 0 :invoke :write 3} or, in its history.txt, {@code 0 :invoke :write 3}.
  * Other lines of the log are skipped.
  *
- * <p>An error takes the place of the value, as in {@code :info :write :timed-out}; the completion
- * then keeps the invocation's value. If there are many keys, each value is a pair {@code [key
- * value]}.
+ * <p>An error can take the place of the value, as in {@code :info :write :timed-out}; the
+ * completion then keeps the invocation's value. If there are many keys, each value is a pair {@code
+ * [key value]}.
  */
 final class JepsenLog {
     private static final Pattern LINE =

@@ -41,7 +41,7 @@ final class KeyPairs {
 
     /**
      * Returns the event with its key split off its value. Events must be passed in order. A
-     * completion may lack the key; then it gets the invocation's key and its value stays whole.
+     * completion without a key gets the key of its invocation and keeps its value.
      */
     HistoryEvent without(HistoryEvent e) {
         if (e.process() == HistoryEvent.NEMESIS) {

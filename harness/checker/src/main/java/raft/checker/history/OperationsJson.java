@@ -343,8 +343,8 @@ final class OperationsJson {
         out.append('}');
         if (end != null && end.type() != HistoryEvent.Type.INFO) {
             out.append(",\"return\":").append(end.index()).append(",\"output\":{\"value\":");
-            // If an increment's completion just repeats the amount, write null. A reader would
-            // mistake the amount for the total.
+            // If an increment's completion just repeats the amount, write null. Otherwise the
+            // amount would be read back as the counter's total.
             boolean noTotal =
                     call.f().equals("increment")
                             && call.value() instanceof Value.Int

@@ -56,15 +56,15 @@ final class Survey {
      * list, as in [key [old new]].
      *
      * <p>At least one invocation must also show that the first element is a key. A read or cas
-     * shows this if its first element is not nil. Any other operation shows it if only its second
-     * element is nil. (A versioned register has pairs too, but its reads ask for [nil nil].)
+     * shows this if its first element is not nil. Any other operation shows this with the value
+     * [key nil]. (A versioned register has pairs too, but its reads are invoked with [nil nil].)
      */
     boolean keyed() {
         return allPairs && shown;
     }
 
     /**
-     * Returns the model that the functions suggest, or "" if they suggest none.
+     * Returns the model that the operations suggest, or "" if they suggest none.
      *
      * @param keysApart whether keys were split off the values
      */

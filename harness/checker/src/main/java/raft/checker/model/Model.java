@@ -30,11 +30,11 @@ import java.util.function.Predicate;
  * @param step returns the possible states after {@code operation} runs in {@code state}. The list
  *     is empty if the operation's answer is impossible there. It has several states if the
  *     specification leaves a choice. Must be a pure function
- * @param pure whether an operation <em>never</em> changes the state, like a read. Such operations
- *     cost the search almost nothing. If in doubt, return false
+ * @param pure whether an operation <em>never</em> changes the state, like a read. The checker
+ *     handles such operations much faster. If in doubt, return false
  * @param part the part of the history that an operation belongs to, for example its key. Each part
- *     is checked separately, so operations of one part must not see or change another part. NIL for
- *     all operations if the history cannot be split
+ *     is checked separately, so operations of one part must not see or change another part. If the
+ *     history cannot be split, return NIL for all operations
  * @param processMatters whether {@code step} reads {@link Operation#process}
  * @param shape the family that the model belongs to, if the checker has a faster algorithm for it
  */

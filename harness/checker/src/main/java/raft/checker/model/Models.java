@@ -32,8 +32,8 @@ public final class Models {
     public static final Model CAS_REGISTER = REGISTER.withName("cas-register");
 
     /**
-     * get → value, put value, append text, cas [expected, new], delete; per key. A key that was
-     * never written holds the empty text, which equals nil here.
+     * get → value, put value, append text, cas [expected, new], delete; per key. Each key initially
+     * holds the empty text. This model treats nil as the empty text.
      */
     public static final Model KEY_VALUE =
             Model.of("key-value", Value.of(""), Models::keyValue)
@@ -83,9 +83,10 @@ public final class Models {
                     Model.Shape.UNORDERED_QUEUE);
 
     /**
-     * acquire → a fencing token, release by the process that holds the lock. Each token must be
-     * greater than all before it. An answer that is not a number is accepted too, for locks without
-     * tokens. The holder may acquire the lock again and gets the same token; one release frees it.
+     * acquire → a fencing token; release. Only the process that holds the lock may release it. Each
+     * new token must be greater than all before it. An answer that is not a number is accepted too,
+     * for locks without tokens. The holder may acquire the lock again and gets the same token; one
+     * release frees it.
      */
     public static final Model LOCK =
             Model.of("lock", new LockState(false, 0, Long.MIN_VALUE, false), Models::lock)
@@ -436,8 +437,8 @@ public final class Models {
     }
 
     /**
-     * Returns whether the token {@code named} in a release fits the lock's current {@code token}.
-     * Nil and 0 fit every token.
+     * Returns whether a release's argument, {@code named}, matches the lock's current {@code
+     * token}. Nil and 0 match every token.
      */
     public static boolean isToken(Value named, long token) {
         return !(named instanceof Value.Int(long given)) || given == 0 || given == token;

@@ -6,7 +6,7 @@ import raft.checker.history.Value;
  * One client operation as a model sees it: the request and what is known about its result.
  *
  * @param process the client's process number if {@link Model#processMatters}; otherwise 0, so that
- *     equal requests of different clients are equal
+ *     the same operation by two clients gives equal records
  * @param f the function: "read", "write", "cas", …
  * @param key the object concerned; NIL if there is only one
  * @param argument the invocation's value
@@ -24,7 +24,7 @@ public record Operation(
          * that failed for other reasons never reach a model.)
          */
         REFUSED,
-        /** The client got no answer. If the operation took effect, any answer is possible. */
+        /** The client got no answer. The operation may have taken effect, with any result. */
         UNKNOWN
     }
 

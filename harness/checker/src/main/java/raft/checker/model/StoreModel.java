@@ -17,9 +17,9 @@ import java.util.Set;
  * kind, and the key keeps that kind until it is deleted. A write of another kind fails without any
  * effect, so the model never sees it.
  *
- * <p>{@code lease-read} is checked like {@code read}, so a clock that drifts beyond its bound can
- * show up as a violation. Any answer to {@code stale-read} and {@code keys} is accepted: they
- * promise nothing that can be checked key by key.
+ * <p>{@code lease-read} is checked like {@code read}, so a clock that drifts more than the lease
+ * allows can show up as a violation. Any answer to {@code stale-read} and {@code keys} is accepted:
+ * they promise nothing that can be checked key by key.
  */
 final class StoreModel {
     static final String NAME = "store";
@@ -111,7 +111,10 @@ final class StoreModel {
         }
     }
 
-    /** A read that returns a token is not pure: later answers must agree with that token. */
+    /**
+     * Returns whether an operation never changes the state. A read that returns a token may change
+     * it, because later answers must agree with that token.
+     */
     private static boolean isPure(Operation operation) {
         return operation.outcome() == Outcome.REFUSED
                 || (READS.contains(operation.f()) && tokenIn(operation.result()) == null);
@@ -166,7 +169,10 @@ final class StoreModel {
         return fits ? content : null;
     }
 
-    /** Returns the held lock after a client has seen its token, or null if that is impossible. */
+    /**
+     * Returns the lock's state after a client has seen {@code token}, or null if the holder cannot
+     * have this token.
+     */
     private static @Nullable Content withToken(Content.Lock lock, long token) {
         boolean fits = lock.known() ? token == lock.token() : token >= lock.token();
         return fits ? new Content.Lock(true, lock.holder(), token, true) : null;

@@ -112,7 +112,11 @@ class HistoryFilesTest {
         Files.write(file, Arrays.copyOf(whole, whole.length - 9));
         List<String> warnings = new ArrayList<>();
         assertThat(HistoryReader.read(file, warnings::add).events()).hasSize(1);
-        assertThat(warnings).singleElement().asString().contains(file + ":3:").contains("torn");
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains(file + ":3:")
+                .contains("incomplete");
     }
 
     @Test
@@ -131,7 +135,9 @@ class HistoryFilesTest {
         reads("[{\"call\": 5, \"return\": 3, \"input\": {\"op\": 0}}]", "returns before");
     }
 
-    /** Otherwise two different texts could become the same value, which would hide a stale read. */
+    /**
+     * If invalid bytes were replaced, two different values could look equal and hide a stale read.
+     */
     @Test
     void bytesThatAreNotUtf8AreRefused() throws IOException {
         String header = "{\"schema\":1,\"run\":\"\",\"model\":\"register\"}\n";
@@ -175,7 +181,7 @@ class HistoryFilesTest {
             if (format == HistoryFormat.EDN && random.nextBoolean()) {
                 bytes = JEPSEN.getBytes(StandardCharsets.UTF_8);
             }
-            // Overwriting a file would make ext4 write it to the disk at once.
+            // Delete the file first. Overwriting is slow, because ext4 then flushes the file.
             Files.delete(file);
             Files.write(file, mutated(bytes, random));
             try {
@@ -225,7 +231,10 @@ class HistoryFilesTest {
         return new History(headers.getFirst(), events);
     }
 
-    /** A file of one line that is longer than the reader's chunks, with operations in no order. */
+    /**
+     * Both files have a line that is longer than the read buffer. The operations in the JSON file
+     * are not ordered by time.
+     */
     @Test
     void longFilesAreReadInPiecesAndSortedInParts() throws IOException {
         Path file = folder.resolve("long");
@@ -439,7 +448,7 @@ class HistoryFilesTest {
         assertThat(isValid(increments.replace("\"output\":1", "\"output\":2"))).isFalse();
         assertThat(isValid(increments.replace("\"output\":3", "\"output\":2"))).isFalse();
 
-        // The completion of an increment may repeat the amount. That is not a total.
+        // In a Jepsen log, :ok may repeat the amount added. It must not be taken for the total.
         Path file = folder.resolve("amounts");
         Files.writeString(file, "0 :invoke :increment 2\n0 :ok :increment 2\n".repeat(2));
         assertThat(isValid(OperationsJson.write(HistoryFormat.read(file, w -> {})))).isTrue();

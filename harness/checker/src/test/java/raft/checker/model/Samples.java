@@ -103,20 +103,17 @@ public final class Samples {
 
     private record Open(String f, Value argument, @Nullable Value answer, boolean refused) {}
 
-    /** Returns a history of at most {@code most} operations by up to four processes. */
+    /** Returns a history of at most {@code most} operations. Up to four run at a time. */
     public static List<HistoryEvent> history(Model model, SplittableRandom random, int most) {
         return new Samples(model, random, 4).generate(1 + random.nextInt(most));
     }
 
-    /**
-     * Returns a history of {@code count} operations by up to nine processes, many of them
-     * concurrent.
-     */
+    /** Returns a history of {@code count} operations. Up to nine run at a time. */
     public static List<HistoryEvent> wide(Model model, SplittableRandom random, int count) {
         return new Samples(model, random, 9).generate(count);
     }
 
-    /** Like the other {@code wide}, but with up to {@code processesMost} processes. */
+    /** Like the other {@code wide}, but up to {@code processesMost} operations run at a time. */
     public static List<HistoryEvent> wide(
             Model model, SplittableRandom random, int count, int processesMost) {
         return new Samples(model, random, processesMost).generate(count);
@@ -344,7 +341,7 @@ public final class Samples {
                 yield argument instanceof Value.Nil ? after : Value.of(argument, after);
             }
             case "acquire" -> {
-                // The holder gets its token again.
+                // If the process already holds the lock, it gets the same token again.
                 var again =
                         new Operation(
                                 process,

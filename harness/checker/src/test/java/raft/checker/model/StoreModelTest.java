@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Checks short histories of one key, as a user of the shell would type them. */
+/** Checks short histories of the operations that a user of the shell can run on one key. */
 final class StoreModelTest {
     private final List<HistoryEvent> events = new ArrayList<>();
 

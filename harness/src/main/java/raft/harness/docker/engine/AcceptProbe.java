@@ -8,7 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 
 /**
- * Finds out whether a node's process accepts connections. This works for every system.
+ * Finds out whether a node's process accepts connections. The probe uses only TCP, so it works for
+ * every system under test.
  *
  * <p>For a frozen process, the kernel still completes connections and puts them into a queue. So a
  * connection counts only if the process takes connections out of this queue.
@@ -56,10 +57,10 @@ public final class AcceptProbe {
     }
 
     /**
-     * Returns a command that connects on file descriptor 3, then waits until the accept queue
-     * becomes empty or shorter. In /proc/net/tcp, the kernel lists listening sockets (state 0A)
-     * first, and shows the length of their queues in the column rx_queue. The command starts no
-     * other program, so it is fast on a busy machine.
+     * Returns a command that connects on file descriptor 3, then waits at most {@link #WAIT_MICROS}
+     * for the accept queue to become empty or shorter. In /proc/net/tcp, the kernel lists listening
+     * sockets (state 0A) first, and shows the length of their queues in the column rx_queue. The
+     * command starts no other program, so it is fast on a busy machine.
      */
     private static String command(Pod pod) {
         return """

@@ -104,8 +104,9 @@ public final class Cleaner {
                 docker.listContainersCmd().withShowAll(true).withLabelFilter(label).exec().stream()
                         .filter(container -> ours.test(container.getLabels()))
                         .toList();
-        // Nodes first: they use the network of their pod's other container. Containers of the same
-        // kind are removed in parallel, because the engine needs a third of a second for each.
+        // Remove the node containers first, because each depends on its network container.
+        // Containers of the same kind are removed in parallel, because the engine needs a third of
+        // a second for each.
         List<Container> nets = containers.stream().filter(Cleaner::isNet).toList();
         List<Container> nodes = containers.stream().filter(c -> !isNet(c)).toList();
         try (ExecutorService workers = Executors.newCachedThreadPool()) {
@@ -155,7 +156,7 @@ public final class Cleaner {
                                 .exec());
     }
 
-    /** Removes the images that were built here; the next run builds them again. */
+    /** Removes the images that the lab has built; the next run builds them again. */
     public static List<String> removeImages(Engine engine) {
         List<String> said = new ArrayList<>();
         DockerClient docker = engine.commands();

@@ -58,8 +58,8 @@ public final class Containers implements AutoCloseable {
             "trap 'exit 0' TERM INT; while :; do sleep 3600 & wait $!; done";
 
     /**
-     * Folder that both containers of a pod share. It holds the libraries of docker/faults and their
-     * control files.
+     * Folder that both containers of a pod share. It holds the libraries that inject clock and disk
+     * faults (see docker/faults), and the files that control them.
      */
     private static final String CONTROL_FOLDER = "/raftlab";
 
@@ -366,7 +366,7 @@ public final class Containers implements AutoCloseable {
                 : Objects.requireNonNull(engine.commands().infoCmd().exec().getMemTotal());
     }
 
-    /** Whether a node is a spare and not an initial member. */
+    /** Whether a node is a spare: an extra node that can become a member later. */
     public boolean isSpare(String node) {
         return options.spares().contains(node);
     }
@@ -398,8 +398,8 @@ public final class Containers implements AutoCloseable {
                 HostConfig.newHostConfig()
                         .withNetworkMode(name("net"))
                         .withCapDrop(Capability.ALL)
-                        // DAC_OVERRIDE: the node's files belong to the node's user. NET_RAW: the
-                        // fault that duplicates packets needs a raw socket.
+                        // DAC_OVERRIDE: disk faults change files that the node's user owns.
+                        // NET_RAW: the fault that duplicates packets needs a raw socket.
                         .withCapAdd(
                                 Capability.NET_ADMIN, Capability.NET_RAW, Capability.DAC_OVERRIDE)
                         .withBinds(
@@ -620,7 +620,7 @@ public final class Containers implements AutoCloseable {
         try {
             pod.log().complete();
         } catch (IOException | NotFoundException e) {
-            // The part that was written while the node ran stays in the file.
+            // The log file keeps the lines that were fetched while the node ran.
         }
     }
 }

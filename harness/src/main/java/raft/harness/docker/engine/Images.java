@@ -54,8 +54,8 @@ public final class Images {
     private static final String NODE = "raftlab/node";
 
     /**
-     * Optional program in the folder of an image. It runs on this machine and fetches files that
-     * the build copies.
+     * Name of an optional program in an {@link ImageSource.Folder}. The program runs on this
+     * machine and fetches files that the build copies.
      */
     private static final String PREPARE = "prepare";
 
@@ -78,7 +78,7 @@ public final class Images {
     }
 
     /**
-     * Tags of images that the engine has.
+     * Tags of a pod's two images, which are ready to use.
      *
      * @param node "" if an external tool such as Compose creates the nodes' containers
      */
@@ -191,7 +191,7 @@ public final class Images {
     }
 
     /**
-     * Builds the image of a folder. The tag is a hash of the folder's files and the base image, so
+     * Builds an image from a folder. The tag is a hash of the folder's files and the base image, so
      * any edit causes a new build.
      */
     private Ready withFolder(ImageSource.Folder source) throws IOException {

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
  * they survive if the harness is killed. At the end of the run, the file is replaced by the
  * complete log.
  *
- * <p>The engine puts a time stamp before every line. After a node restarts, the stamps show which
- * lines are already in the file. The stamps are not written to the file.
+ * <p>Docker puts a time stamp before every line. After a node restarts, the stamps show which lines
+ * are already in the file. The stamps are not written to the file.
  */
 public final class NodeLog {
     private final Engine engine;
@@ -140,7 +140,7 @@ public final class NodeLog {
                                     });
             if (!copy.awaitCompletion(20, TimeUnit.SECONDS)) {
                 copy.close();
-                throw new IOException("the log of " + container + " did not end");
+                throw new IOException("timed out while fetching the log of " + container);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * One long-lived shell in a pod's network container. A command costs about 3 ms this way. A new
- * exec for each command would cost 100 ms, and a partition takes about thirty commands.
+ * {@code docker exec} for each command would cost 100 ms, and a partition takes about thirty
+ * commands.
  *
  * <p>It runs one command at a time; calls from several threads wait for their turn. If the shell
  * dies, for example because its container was removed, the current command and all later ones fail.

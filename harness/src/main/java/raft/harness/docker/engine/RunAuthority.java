@@ -58,7 +58,7 @@ public final class RunAuthority implements AutoCloseable {
     /**
      * Creates an authority.
      *
-     * @throws IOException if keytool is missing or fails; the message is one sentence
+     * @throws IOException if keytool is missing or fails
      */
     public static RunAuthority make() throws IOException {
         Path folder = Files.createTempDirectory("raftlab-tls-");
@@ -106,7 +106,7 @@ public final class RunAuthority implements AutoCloseable {
         return folder.resolve("keys.jks");
     }
 
-    /** Creates a key and its certificate. Without a signer, the certificate is self-signed. */
+    /** Creates a key and its certificate, which is self-signed unless {@code more} has -signer. */
     private void keytool(String name, String... more) throws IOException {
         Path tool = Path.of(System.getProperty("java.home"), "bin", "keytool");
         List<String> command = new ArrayList<>(List.of(tool.toString(), "-genkeypair"));

@@ -10,8 +10,8 @@ import java.util.Locale;
 
 /**
  * Chooses an unused network with 254 addresses. It is in the range from 10.77.0.0/16 to
- * 10.92.0.0/16, which other networks seldom use. The result is only a candidate: the engine may
- * still refuse it.
+ * 10.92.0.0/16, which other networks seldom use. The result is only a candidate: the Docker engine
+ * may still refuse it.
  */
 public final class Subnets {
     private static final int FIRST_BLOCK = 77;
@@ -119,7 +119,9 @@ public final class Subnets {
         return networks;
     }
 
-    /** Returns address number {@code last} of a subnet that {@link #candidates} returned. */
+    /**
+     * Returns the address with the host number {@code last} in a subnet from {@link #candidates}.
+     */
     static String address(String subnet, int last) {
         return subnet.substring(0, subnet.lastIndexOf('.') + 1) + last;
     }
@@ -132,7 +134,7 @@ public final class Subnets {
         return prefix6(subnet) + "/64";
     }
 
-    /** Returns address number {@code last} of {@link #subnet6}. */
+    /** Returns the address with the host number {@code last} in {@link #subnet6}. */
     static String address6(String subnet, int last) {
         return prefix6(subnet) + Integer.toHexString(last);
     }

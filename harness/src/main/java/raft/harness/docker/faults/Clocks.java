@@ -28,8 +28,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>There are two modes (see {@code docker/faults/run}). In the first, the wall clock is wrong by
  * an offset, which can change while the process runs. In the second, all clocks run at a wrong
  * rate, which is fixed when the process starts. A node's offset is the sum of all its active jumps
- * and strobes (jumps that switch on and off). Change offsets only from the thread ({@link Lane})
- * for clock faults. Change a node's rate only from that node's fault thread.
+ * and strobes (jumps that switch on and off). {@link Injector} has one thread ({@link Lane}) for
+ * offsets and one for each node. Change offsets only from the former, and a node's rate only from
+ * that node's thread.
  */
 final class Clocks {
 
@@ -93,7 +94,10 @@ final class Clocks {
         }
     }
 
-    /** Like {@link #jump}, but without a proof, for clocks that change too fast for one. */
+    /**
+     * Like {@link #jump}, but without a proof. A strobe changes the offset too fast to prove each
+     * change.
+     */
     void set(long fault, List<String> nodes, long offsetMillis) {
         for (String node : nodes) {
             of(node).put(fault, offsetMillis);
@@ -116,7 +120,7 @@ final class Clocks {
             FaultOutcome outcome = prove(nodes);
             if (!known) {
                 List<String> evidence = new ArrayList<>(outcome.evidence());
-                evidence.add("the fault was healed before");
+                evidence.add("the fault was already healed");
                 return new FaultOutcome(outcome.status(), evidence);
             }
             return outcome;
@@ -191,7 +195,7 @@ final class Clocks {
                 right && hostStayed ? Status.INSTALLED : Status.INDETERMINATE,
                 String.format(
                         Locale.ROOT,
-                        "%s: wall clock at %.1f %%, monotonic clock at %.1f %%, expected %d %%",
+                        "%s: wall clock rate %.1f %%, monotonic clock rate %.1f %%, expected %d %%",
                         node,
                         wall,
                         monotonic,
@@ -249,7 +253,7 @@ final class Clocks {
         for (String node : pods.keySet()) {
             boolean meant = nodes.contains(node);
             if (drifts(node)) {
-                evidence.add(node + " drifts");
+                evidence.add(node + "'s clock drifts, so its offset is not checked");
                 continue;
             }
             Sample sample = settled(node);

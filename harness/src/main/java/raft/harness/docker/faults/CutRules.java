@@ -51,9 +51,8 @@ public final class CutRules {
         peers.forEach((name, address) -> text.append(probe(name, address, "arrived", "")));
         if (peers.values().stream().anyMatch(address -> address.indexOf(':') >= 0)) {
             // IPv6 neighbours find each other's link address with ICMPv6. (IPv4 uses ARP, which
-            // these rules do not see.) Dropping these ICMPv6 packets would also break the open
-            // direction of a one-way
-            // cut.
+            // these rules do not see.) Let these ICMPv6 packets pass. Otherwise a one-way cut
+            // would block both directions.
             text.append(neighbourDiscovery(135)).append(neighbourDiscovery(136));
         }
         peers.forEach(

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
  * Drops packets on the links of one cluster, either all of them or some at random.
  *
  * <p>The firewall rules are always computed from all active faults: every change rewrites our whole
- * iptables chain in every pod. If two cuts share a link, it stays closed until both are healed.
- * Must be called only in the {@link Lane} for the network.
+ * iptables chain in every pod. If two cuts share a link, it stays closed until both are healed. Use
+ * this class only from the thread for network faults (see {@link Lane}).
  */
 final class Cuts {
     private static final long COMMAND_MILLIS = 10_000;
@@ -252,7 +252,9 @@ final class Cuts {
             asExpected &= lost.isEmpty() && dropped.equals(blocked);
             String family = tool.equals("iptables") ? "IPv4" : "IPv6";
             evidence.add(
-                    family + " probes arrived and were dropped by the rule on " + names(dropped));
+                    family
+                            + " probes arrived and were dropped by the firewall on "
+                            + names(dropped));
             evidence.add(family + " probes arrived and passed on " + names(open));
             for (Map.Entry<Link, Double> wanted : loss.entrySet()) {
                 CutRules.Count count = counts.get(wanted.getKey());

@@ -332,7 +332,7 @@ public final class Disks {
                 FULL,
                 REFUSED,
                 "no space left",
-                "writes refused because the disk is full");
+                "writes were refused because the disk is full");
     }
 
     private FaultOutcome fillForReal() throws IOException {
@@ -362,7 +362,8 @@ public final class Disks {
             return found(Status.SKIPPED, "had no such fault");
         }
         if (!full.isEmpty()) {
-            return found(Status.INSTALLED, "stays full because of fault " + full.first());
+            return found(
+                    Status.INSTALLED, "still has a full disk because of fault " + full.first());
         }
         pod.shell().check("rm -f " + FILLER, COMMAND_MILLIS);
         long free = freeKilobytes();
@@ -421,7 +422,8 @@ public final class Disks {
     }
 
     FaultOutcome breakDown(long fault) {
-        return refuse(fault, broken, BROKEN, FAILED, "I/O error", "calls that failed with EIO");
+        return refuse(
+                fault, broken, BROKEN, FAILED, "I/O error", "writes or syncs failed with EIO");
     }
 
     private FaultOutcome refuse(
@@ -591,7 +593,9 @@ public final class Disks {
         try {
             return work.run();
         } catch (IOException | RuntimeException e) {
-            return found(Status.INDETERMINATE, "disk fault failed: " + Engine.rootMessage(e));
+            return Findings.of(
+                    Status.INDETERMINATE,
+                    "the disk fault on " + pod.node() + " failed: " + Engine.rootMessage(e));
         }
     }
 

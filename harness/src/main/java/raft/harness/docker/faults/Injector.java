@@ -79,8 +79,8 @@ public final class Injector implements AutoCloseable {
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
     /**
-     * Pairs of a fault and a node that this fault may cause to exit, even after a restart. While a
-     * node is in this set, its exit does not count as a crash.
+     * Each entry says that a fault may make a node exit, even after the node restarts. While a node
+     * has an entry, its exit does not count as a crash.
      */
     private final Set<Danger> dangers = ConcurrentHashMap.newKeySet();
 
@@ -268,9 +268,9 @@ public final class Injector implements AutoCloseable {
     }
 
     /**
-     * Returns the nodes that may end on their own because of this action. Damaged or deleted data
-     * outlasts a restart, so a node stays in {@link #dangers} after its log was damaged or its data
-     * was deleted. {@link NodeProcess} keeps track of the processes that the lab itself ends.
+     * Returns the nodes that may exit on their own because of this action. A restart does not
+     * restore damaged or deleted data, so a node with such data stays in {@link #dangers} for good.
+     * {@link NodeProcess} keeps track of the processes that the lab itself ends.
      */
     private static List<String> mayEnd(FaultAction action) {
         return switch (action) {
@@ -365,8 +365,8 @@ public final class Injector implements AutoCloseable {
     }
 
     /**
-     * Heals a fault that may end a node. The node's current process may still exit because of the
-     * fault. So an exit counts as a crash only after the node has been restarted.
+     * Heals a fault that may make a node exit. The node's current process may still exit after the
+     * fault is healed. So an exit counts as a crash only after the node has been restarted.
      */
     private CompletableFuture<FaultOutcome> healDanger(
             long id, List<String> names, Function<Node, FaultOutcome> work) {
@@ -410,8 +410,8 @@ public final class Injector implements AutoCloseable {
     }
 
     /**
-     * After a successful start, waits up to {@link #REPAIR_MILLIS} for proof that the other nodes
-     * have repaired this node's log.
+     * If the node is running again, waits up to {@link #REPAIR_MILLIS} for proof that the other
+     * nodes have repaired its log.
      */
     private FaultOutcome proveRepaired(Node node, FaultOutcome started) {
         if (started.status() != Status.INSTALLED || !node.process.isRunning()) {

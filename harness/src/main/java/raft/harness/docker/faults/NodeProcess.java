@@ -69,8 +69,8 @@ final class NodeProcess {
     }
 
     /**
-     * Stops the node with SIGTERM, runs {@code work} while it is down, starts it, and waits for an
-     * answer.
+     * Stops the node with SIGTERM, runs {@code work} while it is down, starts it, and waits until
+     * it answers a status request.
      */
     FaultOutcome bounce(long fault, WhileDown work) {
         return guarded(
@@ -156,7 +156,7 @@ final class NodeProcess {
         harmed = true;
     }
 
-    /** Returns how the node ended if no fault explains that it is down, otherwise "". */
+    /** Describes how the node ended. Returns "" if it still runs or if a fault explains its end. */
     String endedByItself() {
         try {
             ContainerState state = state();
@@ -319,7 +319,7 @@ final class NodeProcess {
     }
 
     private FaultOutcome proveAnswering(String how) throws IOException {
-        // One answer is proof. A busy node may miss the next request.
+        // Do not ask again after the first answer: a busy node may not answer the next request.
         NodeStatus[] last = {NodeStatus.unreachable(pod.node())};
         boolean settled =
                 waitFor(
@@ -392,7 +392,7 @@ final class NodeProcess {
      */
     private static String freezer(ContainerState state) {
         String said = new ControlGroup().text(state.getPidLong(), ControlGroup.Fact.FREEZER);
-        return said.isEmpty() ? "" : ", the kernel's freezer says " + said;
+        return said.isEmpty() ? "" : ", its cgroup's freezer state is " + said;
     }
 
     private ContainerState state() {

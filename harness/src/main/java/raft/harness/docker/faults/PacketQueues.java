@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
  * This replaces the kernel's netem, which many kernels lack.
  *
  * <p>As in {@link Cuts}, the iptables rules are computed from all active faults. If several faults
- * affect a link, they are applied one after another, and each can be healed alone. Must be called
- * only in the network's {@link Lane}.
+ * affect a link, they are applied one after another, and each can be healed alone. Use this class
+ * only from the thread ({@link Lane}) that runs the network faults.
  */
 final class PacketQueues {
     static final String NO_QUEUE =
@@ -61,8 +61,8 @@ final class PacketQueues {
     private final SortedMap<Long, Packets> active = new TreeMap<>();
 
     /**
-     * For each node, the faults ({@link PacketRules#stage}) that packets.c now applies in its pod,
-     * by queue number.
+     * The faults that packets.c now applies in each node's pod, by queue number. Each receiver has
+     * its own queue. {@link PacketRules#stage} turns a fault into text.
      */
     private final Map<String, SortedMap<Integer, String>> running = new ConcurrentHashMap<>();
 
@@ -120,7 +120,7 @@ final class PacketQueues {
         running.remove(pod.node());
     }
 
-    // ---- What follows from the active faults ----
+    // ---- Applying the active faults ----
 
     private void applyAll() throws IOException {
         everyPod.check(this::apply);
@@ -317,8 +317,8 @@ final class PacketQueues {
     }
 
     /**
-     * Whether the count is within four standard deviations of the expected value, and not 0. If
-     * other faults affect the link too, the count may be higher.
+     * Whether the count is within about four standard deviations of the expected value, and not 0.
+     * If other faults affect the link too, the count may be higher.
      */
     private static boolean isShare(long count, Seen seen, int percent, boolean alone) {
         double share = percent / 100.0;
@@ -333,7 +333,7 @@ final class PacketQueues {
         return String.format(
                 Locale.ROOT,
                 "%d sent, %d arrived; of %d packets that entered the queue, %d were held (%.1f ms"
-                        + " on average, at least %.1f), %d doubled, %d corrupted; expected: %s",
+                        + " on average, minimum %.1f ms), %d duplicated, %d corrupted; fault: %s",
                 seen.sent,
                 seen.arrived,
                 seen.seen(),
@@ -413,7 +413,7 @@ final class PacketQueues {
             pause();
             arrived = arrivals(tool, links);
         }
-        // The program writes its statistics shortly after it acts.
+        // packets.c writes its statistics with a short delay.
         pause();
         Map<Link, Statistics> after = statistics(links);
         Map<Link, Seen> seen = new TreeMap<>();

@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 
 /**
  * Builds the shell commands that {@link PacketQueues} runs in a pod, and parses their output. The
- * commands set two kinds of iptables rules. The first kind hands packets to a helper program
- * ({@code docker/faults/packets.c}). The second kind counts arriving probes, which are test packets
- * that measure a link.
+ * commands set two kinds of iptables rules. The first kind sends packets to queues, where a helper
+ * program ({@code docker/faults/packets.c}) delays, duplicates or corrupts them. The second kind
+ * counts arriving probes, which are test packets that measure a link.
  *
  * <p>As in {@link CutRules}, all rules are in chains of our own. Arrivals are counted before any
  * filter, so a link can be measured even if another fault cuts it.
@@ -21,10 +21,7 @@ import java.util.stream.Collectors;
 public final class PacketRules {
     static final String PROGRAM = "/opt/faults/lib/packets";
 
-    /**
-     * Port for probes. It differs from the port for the probes of cuts, which are counted
-     * separately.
-     */
+    /** Port for probes. {@link CutRules} counts its own probes on another port. */
     static final int PROBE_PORT = 7098;
 
     private static final String SENDING = "RAFTQUEUE";
@@ -53,7 +50,7 @@ public final class PacketRules {
     private PacketRules() {}
 
     /**
-     * Statistics of one queue since its program started.
+     * Statistics of one queue since the helper program started.
      *
      * @param allMicros total time for which packets were held
      * @param held number of packets that were delayed

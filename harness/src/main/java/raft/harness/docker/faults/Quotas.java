@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /**
  * Limits the processor time and memory of one node. If several faults set a limit, the lowest one
- * applies. Call it only from the thread of the node's {@link Lane}.
+ * applies. Use this class only from the thread of the node's {@link Lane}.
  */
 final class Quotas {
     private static final long PERIOD_MICROS = 100_000;
@@ -146,7 +146,7 @@ final class Quotas {
                 right ? Status.INSTALLED : Status.INDETERMINATE,
                 "may use "
                         + (limit >> 10)
-                        + " kB of memory; Docker reports "
+                        + " kB of memory; Docker reports a limit of "
                         + seen
                         + " bytes"
                         + (kernel.isEmpty() ? "" : ", the kernel reports " + kernel.getAsLong()));

@@ -19,10 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Limits the bandwidth of packets that leave a pod, with the kernel's htb queue. Each peer has its
- * own class in the queue, so one link can be limited without slowing down clients. As in {@link
- * Cuts}, each change rebuilds a pod's rules from all active faults. Call this class only from the
- * {@link Lane} for network faults.
+ * Limits the bandwidth of packets that leave a pod, with the kernel's htb queue. Each limited link
+ * has its own class in the queue, so other links and clients are not slowed down. As in {@link
+ * Cuts}, each change rebuilds a pod's rules from all active faults. Only the {@link Lane} that runs
+ * the network faults may call these methods.
  */
 final class Shaping {
     static final String NO_HTB =
@@ -139,7 +139,7 @@ final class Shaping {
         sender.shell().check(script.toString(), COMMAND_MILLIS);
     }
 
-    /** Adds one class and the filters that send packets to it. */
+    /** If the link is limited, adds an htb class and the filters that send its packets there. */
     private void branch(StringBuilder script, Link link, int number) {
         int kbitPerSecond = rateOn(link);
         if (kbitPerSecond == 0) {
@@ -230,7 +230,7 @@ final class Shaping {
         long passed = sentBytes(sender, receiver) - before;
         double seconds = (System.nanoTime() - begin) / 1e9;
         double measuredKbit = passed * 8 / 1e3 / seconds;
-        // The tolerance covers two htb bursts and the time that the shell itself needs.
+        // The tolerance is needed because htb lets short bursts exceed the limit.
         boolean limited = measuredKbit <= kbit * 1.15 + 64;
         evidence.add(
                 String.format(
@@ -261,6 +261,7 @@ final class Shaping {
                 return Long.parseLong(matcher.group(2));
             }
         }
-        throw new IOException(sender.node() + " has no class for " + receiver.node());
+        throw new IOException(
+                sender.node() + " has no htb class for its link to " + receiver.node());
     }
 }

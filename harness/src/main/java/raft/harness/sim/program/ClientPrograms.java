@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs the user's client programs. The lab sends them operations as JSON lines, in the protocol of
- * {@code --bin}. The programs forward the operations to the store under test.
+ * Runs the user's client programs. The lab sends them operations as JSON lines, the same lines that
+ * it sends to a {@code --bin} program. The programs forward the operations to the store under test.
  *
  * <p>A program gets one request at a time, so it needs no threads. Each program talks to one node,
  * and gets that node's name and address in the init message. If all programs of a node are busy,
@@ -54,7 +54,7 @@ public final class ClientPrograms implements SystemClients {
     private static final long PROBE_NANOS = 2_000_000_000L;
     private static final long PROBE_PAUSE_MILLIS = 100;
 
-    /** The first key for {@link #probe}; each node has its own. No workload uses these keys. */
+    /** {@link #probe} uses this key plus the node's index. No workload uses these keys. */
     private static final long PROBE_KEY = 1_000_000_000;
 
     private final Program program;
@@ -280,7 +280,8 @@ public final class ClientPrograms implements SystemClients {
                         remark(
                                 "needed more than "
                                         + STUCK_MILLIS / 1000
-                                        + " s for one request; give its requests a timeout");
+                                        + " s for one request; set a timeout on its calls to the"
+                                        + " store");
                         client.isStuck = true;
                         process.signal(Signals.KILL);
                     }
@@ -511,7 +512,8 @@ public final class ClientPrograms implements SystemClients {
                                 node,
                                 node
                                         + " refuses writes; if it is a follower, the client should"
-                                        + " answer code 11, but it answered: "
+                                        + " answer code 11 (temporarily unavailable), but it"
+                                        + " answered: "
                                         + error);
                     }
                     return "no "

@@ -23,8 +23,8 @@ public final class Contact {
      * Starts one process, sends it init, and ends it. The init message offers the lab's protocol
      * extension for virtual time (see docs/programs.md).
      *
-     * <p>If this fails, it tries again without the extension: the program may not accept unknown
-     * fields.
+     * <p>If that fails, this method tries again without the extension, because the program may not
+     * accept unknown fields.
      *
      * @throws IOException if the program does not answer init; the message is one sentence
      */

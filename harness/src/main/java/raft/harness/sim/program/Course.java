@@ -26,8 +26,8 @@ public final class Course {
     private static final int EARLIER_SEEDS = 4;
 
     /**
-     * What to read after a rule was broken, by the start of the rule's name. These hints never give
-     * the solution.
+     * What to read after a rule was broken. Each key is a prefix of a rule's name. These hints
+     * never give the solution.
      */
     private static final Map<String, String> READ_AGAIN =
             Map.ofEntries(

@@ -5,7 +5,7 @@ import raft.harness.faults.ActiveFault;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A planned event in a cluster of programs.
+ * A scheduled event in a {@link ProgramCluster}.
  *
  * @param sequence number of the event; events at the same time happen in this order
  * @param cause the sequence number of the event that caused this one, or 0
@@ -28,7 +28,7 @@ record Event(long timeNanos, long sequence, long cause, What what) implements Co
     /** A program's timer expires, and the lab wakes the program. */
     record Wake(ProgramNode node, int life, long timer) implements What {}
 
-    /** A program's time to answer its first message, {@code init}, is up. */
+    /** The deadline for a program's answer to its first message, {@code init}. */
     record InitDue(ProgramNode node, int life) implements What {}
 
     /** The next step of injecting or healing a fault. */
@@ -45,7 +45,7 @@ record Event(long timeNanos, long sequence, long cause, What what) implements Co
         /** Progress of a rolling restart: each node stops in one phase and starts in the next. */
         int phase;
 
-        /** Whether the phase has begun, and when. */
+        /** Whether the change, or the current phase of a rolling restart, has begun. */
         boolean begun;
 
         long sinceNanos;

@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Runs a node's program as a real process, step by step. In a step, the process gets one line and
- * answers with messages, the last of type "step". The calling thread does all reading and writing,
- * which is faster than passing lines between threads.
+ * answers with messages. The last message has the type "step". The calling thread does all reading
+ * and writing, which is faster than passing lines between threads.
  */
 class LiveSteps implements StepNode {
     /**
@@ -25,8 +25,8 @@ class LiveSteps implements StepNode {
     private static final int MESSAGES_MAX = 10_000;
 
     /**
-     * Nodes that may be waiting for a process. One thread watches them and kills processes that
-     * hang.
+     * All nodes that have begun a step and are not closed yet. One thread watches them and kills
+     * each process whose step takes too long.
      */
     private static final Set<LiveSteps> BUSY = ConcurrentHashMap.newKeySet();
 

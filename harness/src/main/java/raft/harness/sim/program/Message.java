@@ -38,9 +38,9 @@ record Message(String line, String from, String to, JsonNode body) {
     /**
      * Parses a line that a program printed.
      *
-     * <p>A line usually holds one message. If two threads print at the same time, a line can have
-     * several messages and the next one none. A leading byte order mark is ignored, because some
-     * languages print one.
+     * <p>A line usually holds one message. If two threads print at the same time, one line can hold
+     * several messages, and the next line can be empty. A leading byte order mark is ignored,
+     * because some languages print one.
      */
     static List<Message> read(String line) throws NotAMessageException {
         String text = (line.startsWith("\uFEFF") ? line.substring(1) : line).strip();

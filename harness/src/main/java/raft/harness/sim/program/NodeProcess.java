@@ -147,7 +147,10 @@ final class NodeProcess {
         return lines.isEmpty() ? "" : Excerpt.of(cause(lines));
     }
 
-    /** Returns the text between two offsets of a log: at most its last 64 KiB, or "" on errors. */
+    /**
+     * Returns the text between two offsets of a log, or "" on errors. Longer text is cut to its
+     * last 64 KiB.
+     */
     static String tail(Path log, long from, long to) {
         long start = Math.max(from, to - LOG_TAIL_BYTES);
         try (InputStream in = Files.newInputStream(log)) {

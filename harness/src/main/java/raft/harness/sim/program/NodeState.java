@@ -38,7 +38,10 @@ final class NodeState {
     private long commit;
     private long transitionCount;
 
-    /** Whether the program reports its own state. If so, its messages are not interpreted. */
+    /**
+     * Whether the program reports its own state. If so, the lab does not derive the state from
+     * messages between nodes.
+     */
     private boolean reports;
 
     private boolean reportsLog;
@@ -158,7 +161,8 @@ final class NodeState {
                 commit(body.path("leader_commit").asLong(commit), millis);
             }
             default -> {
-                // Leaders and candidates also reject requests, and keep their role.
+                // A rejection does not prove that the node is a follower: leaders and candidates
+                // also reject requests.
                 if (isNewTerm || role.isEmpty() || body.path("success").asBoolean(false)) {
                     role("follower", millis);
                 }

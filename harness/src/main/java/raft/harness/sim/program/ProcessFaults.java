@@ -43,8 +43,8 @@ final class ProcessFaults {
         return FaultKind.impossible(
                 action ->
                         forgets && ends(action)
-                                ? "the program does not say that it saves its state, so it could"
-                                        + " lose everything; '--faults kill' kills it anyway"
+                                ? "the program does not say that it saves its state, so a kill"
+                                        + " could lose all data; '--faults kill' kills it anyway"
                                 : reason(action));
     }
 

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Measures how fast the lab runs five small programs: messages per second in real time, and steps
- * per second in virtual time. In a step, one program handles one input.
+ * Measures how fast the lab runs five copies of a small program: messages per second in real time,
+ * and steps per second in virtual time. In a step, one program handles one input.
  */
 public final class ProgramBench {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");

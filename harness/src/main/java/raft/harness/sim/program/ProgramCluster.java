@@ -50,7 +50,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
      */
     static final String LAB = "lab";
 
-    /** The rule name for errors of a program that do not concern Raft. */
+    /** The rule that a program breaks if its error has nothing to do with Raft. */
     static final String RULE = "program";
 
     /** Services of Maelstrom that the lab does not have. */
@@ -62,9 +62,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
      */
     private static final long LATE_COPY_NANOS = 1_000_000_000;
 
-    /**
-     * Maximum size of a node's log file. More counts as endless output, which would fill the disk.
-     */
+    /** Limit for what a node prints on standard error, so that it cannot fill the disk. */
     private static final long LOG_BYTES_MAX = 1 << 30;
 
     final ProgramSettings settings;
@@ -456,8 +454,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
             return;
         }
         long delay = passage.lateNanos() + delay(Keyed.part(draw, 4));
-        // Client requests are not duplicated, even if a follower forwards them. The second copy
-        // would be a second write, which Raft alone cannot prevent.
+        // A follower may forward a client's request as it is. Such a message is never duplicated:
+        // the copy would be a second write, which Raft alone cannot prevent.
         boolean twice =
                 !JsonOperations.REQUESTS.contains(message.type())
                         && (passage.twice()
@@ -512,8 +510,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
             case Event.Reply reply -> answered(reply);
             case Event.GiveUp(Request request) -> {
                 if (!request.ended) {
-                    // The node may be a leader that is cut off. Try the next node, so that later
-                    // writes can reach the new leader.
+                    // The node may be a leader that is cut off. Send later writes to the next node,
+                    // so that they can reach the new leader.
                     if (!request.invocation.f().equals("read")) {
                         writeTo.put(request.invocation.node(), after(request.node));
                     }

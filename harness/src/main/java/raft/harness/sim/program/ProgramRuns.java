@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 /** Runs a program many times in virtual time. Each run can be repeated from its scenario. */
 public final class ProgramRuns {
     /**
-     * How long clients wait for an answer. A stale read shows only if clients write through a new
-     * leader while the old leader still answers. So clients must give up on a request quickly.
+     * How long clients wait for an answer. To get a stale read from an old leader, clients must
+     * write through the new leader while the old one still answers. So they must give up quickly.
      */
     public static final long TIMEOUT_NANOS = 500_000_000;
 
@@ -80,9 +80,9 @@ public final class ProgramRuns {
     }
 
     /**
-     * Gives a node's processes their own folder, because they may outlive the cluster's folder.
-     * Each answer includes what the process printed on standard error, so that {@link StepMemory}
-     * remembers that text too.
+     * Gives a node's processes their own folder, because going back in time replaces the cluster
+     * but may keep the processes. Each answer includes what the process printed on standard error,
+     * so that {@link StepMemory} remembers that text too.
      */
     private StepNode apart(ProgramNode node) {
         Path folder = temporaryFolder();

@@ -14,7 +14,7 @@ import java.util.List;
  * @param nodes the names of the nodes
  * @param seed seed for the network, and for the random numbers of programs that accept the lab's
  *     protocol extension (see {@link Abilities})
- * @param killsAll whether kills are allowed even if the program keeps its state in memory
+ * @param killsAll whether kills are allowed even if the program keeps its state only in memory
  * @param network delays, losses and duplicates that happen without any fault
  * @param folder folder in which the processes run, with their disks, logs and messages
  * @param chapter the chapter of the course whose rules also apply, or null
@@ -28,7 +28,7 @@ public record ProgramSettings(
         SimOptions.Network network,
         Path folder,
         @Nullable Chapter chapter) {
-    /** Delivers every message at once. */
+    /** A network that delivers every message without delay. */
     public static final SimOptions.Network PERFECT = new SimOptions.Network(0, 0, 0, 0, 0, 0);
 
     public ProgramSettings {

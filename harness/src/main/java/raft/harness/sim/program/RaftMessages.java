@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
  * program uses the names of Maelstrom's Raft guide: {@code request_vote}, {@code append_entries},
  * and their answers with {@code _res}.
  *
- * <p>It also checks four rules. If the program keeps its state on disk, the rules also hold after a
- * kill.
+ * <p>This class also checks four rules. If the program keeps its state on disk, a node must still
+ * obey them after a kill and restart.
  *
  * <ul>
  *   <li>A node votes for at most one candidate per term (§5.2).
@@ -57,8 +57,8 @@ final class RaftMessages {
     private long messageCount;
 
     /**
-     * @param number the request's position among all messages. It is assigned when the request is
-     *     sent, or on receipt if the answer has no in_reply_to.
+     * @param number tells when the request was sent, as a position among all messages. For a
+     *     request in {@link Unanswered}, it tells when the request was received.
      */
     record Request(long number, JsonNode body) {}
 
@@ -69,7 +69,8 @@ final class RaftMessages {
      * @param term the leader's term
      * @param entryTerm the entry's own term; 0 if the message does not say
      * @param number number of the message that acknowledged it
-     * @param late an older request that the follower accepted later, or null
+     * @param late a request that ends before this entry, but that the follower accepted after it;
+     *     null if there is none
      */
     private record Acknowledged(
             int life,
@@ -208,8 +209,8 @@ final class RaftMessages {
     }
 
     /**
-     * Checks the votes of a node that acts as a leader. Skips the check if the lab saw no vote at
-     * all, because the program might use other field names.
+     * Checks the votes of a node that acts as a leader. Skips the check if the lab saw no vote in
+     * its election, because the program might use other field names.
      */
     private Judgment leads(ProgramNode leader, long term) {
         Election election = elections.get(leader);
@@ -332,8 +333,8 @@ final class RaftMessages {
 
     /**
      * Checks a follower that rejects entries: the follower must not have acknowledged the entry at
-     * prev_log_index. If it has, and prev_log_term is not the term of that entry, the leader is
-     * wrong instead.
+     * prev_log_index. But if the leader sent a wrong prev_log_term for that entry, the violation
+     * blames the leader.
      */
     private Judgment rejected(
             ProgramNode follower, ProgramNode leader, Request request, JsonNode answer) {

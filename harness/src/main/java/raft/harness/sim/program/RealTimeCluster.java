@@ -77,7 +77,7 @@ public final class RealTimeCluster extends ProgramCluster {
         record Ended(Life life) implements Incoming {}
     }
 
-    /** A process, the lines that wait for it, and its statistics. */
+    /** A process, its queue of input lines, and its statistics. */
     private static final class Life {
         final ProgramNode node;
         final NodeProcess process;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Kills a process just before it writes to its disk. This class uses strace, which must be
- * installed and allowed to attach: as root, or with kernel.yama.ptrace_scope = 0.
+ * Kills a process just before it writes to a file in its data folder. This class uses strace, which
+ * must be installed and allowed to attach: as root, or with kernel.yama.ptrace_scope = 0.
  */
 final class SaveTrap {
     private static final Path STRACE = Path.of("/usr/bin/strace");
@@ -22,8 +22,8 @@ final class SaveTrap {
     /**
      * Sets a trap for one process.
      *
-     * @param disk the folder whose files are watched
-     * @return false if strace is missing or cannot attach, or if the disk has no file yet
+     * @param disk the data folder, whose files are watched
+     * @return false if strace is missing or cannot attach, or if the folder has no file yet
      */
     static boolean set(long pid, Path disk) throws IOException {
         if (!Files.isExecutable(STRACE)) {

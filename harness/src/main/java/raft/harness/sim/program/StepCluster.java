@@ -204,7 +204,10 @@ class StepCluster extends ProgramCluster implements Steppable {
         }
     }
 
-    /** Lets half of all kills wait for the next write to disk. The seed decides which. */
+    /**
+     * Delays about half of all kills until the node's next write to disk. The seed decides which
+     * ones.
+     */
     @Override
     boolean killAtSave(ProgramNode node) {
         long draw = Keyed.key(settings.seed(), Purpose.CRASH, node.number, 0, node.life);
@@ -282,7 +285,7 @@ class StepCluster extends ProgramCluster implements Steppable {
         return completion;
     }
 
-    /** Returns when the next event happens. Events that no longer have an effect are dropped. */
+    /** Returns the time of the next event. Events that no longer have an effect are dropped. */
     @Override
     public long nextNanos() {
         while (!agenda.isEmpty() && isStale(agenda.first().what())) {
@@ -430,7 +433,7 @@ class StepCluster extends ProgramCluster implements Steppable {
                     request.client() + " gives up waiting for " + request.node;
             case Event.Change(Event.FaultChange change) ->
                     (change.inject ? "inject " : "heal ") + change.fault.action();
-            case Event.InitDue due -> due.node() + " must have answered init";
+            case Event.InitDue due -> due.node() + " reaches the deadline for answering init";
             case Event.Look() -> "the harness looks at the nodes";
         };
     }

@@ -105,7 +105,7 @@ final class StepMemory {
             return running;
         }
 
-        @SuppressWarnings("ReferenceEquality") // Equal entries may follow different input.
+        @SuppressWarnings("ReferenceEquality") // Equal entries may have different predecessors.
         private @Nullable StepNode unpark() {
             synchronized (StepMemory.this) {
                 Parked waiting = parked.get(name);

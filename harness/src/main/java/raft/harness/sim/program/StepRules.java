@@ -12,8 +12,8 @@ import java.util.Set;
  * Checks Raft's rules after each step of a program that reports its state. In virtual time, the lab
  * knows the state of all nodes at every moment, so it can check more than {@link RaftRules} alone.
  *
- * <p>Some rules hold only for programs that follow the course, for example because they need its
- * timeouts. They are checked only if a chapter is given.
+ * <p>Some rules hold only for programs that follow the course in {@code docs/course}. For example,
+ * some assume the course's timeouts. These rules are checked only if a chapter is given.
  */
 final class StepRules {
     /**
@@ -32,9 +32,7 @@ final class StepRules {
     private final RaftRules rules;
     private final @Nullable Chapter chapter;
 
-    /**
-     * When each node last heard from its leader, and when it became leader; indexed by node number.
-     */
+    /** When each node last heard from its leader; indexed by node number. */
     private final long[] heardMillis;
 
     private final long[] leadsSinceMillis;
@@ -139,7 +137,9 @@ final class StepRules {
         }
     }
 
-    /** Checks that a node votes only for candidates whose log is at least as up to date. */
+    /**
+     * Checks that a node votes only for candidates whose log is at least as up to date as its own.
+     */
     private void voted(ProgramNode node, Before before, Message received) {
         NodeState state = node.state;
         boolean grants =
@@ -295,7 +295,7 @@ final class StepRules {
         }
     }
 
-    /** Checks that a new leader has added an entry of its own term. */
+    /** Checks that a new leader with uncommitted entries soon adds an entry of its own term. */
     private void led(ProgramNode node, long nowMillis) {
         NodeState state = node.state;
         long waiting = state.lastIndex() - state.commit();

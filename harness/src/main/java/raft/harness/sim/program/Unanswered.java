@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Pairs the requests of one leader with the answers of one follower process, if the answers have no
- * {@code in_reply_to}.
+ * Pairs the {@code append_entries} requests of one leader with the answers of one follower process.
+ * This is needed if the answers have no {@code in_reply_to}.
  *
  * <p>A program with several threads may answer in any order. So this class waits until it has seen
- * as many answers as requests. If these answers agree in term and success, their order does not
- * matter. Otherwise it pairs none of them.
+ * as many answers as requests. If these answers all have the same {@code term} and {@code success},
+ * their order does not matter. Otherwise this class pairs none of them.
  */
 final class Unanswered {
     private static final int REQUESTS_MAX = 10_000;
@@ -31,7 +31,10 @@ final class Unanswered {
         }
     }
 
-    /** Returns the requests that certainly got an answer with this answer's term and success. */
+    /**
+     * Records an answer. Returns all waiting requests if each now has an answer and these answers
+     * agree; otherwise returns an empty list.
+     */
     List<Request> answered(JsonNode answer) {
         pairs &= answers.size() < requests.size();
         if (!pairs) {

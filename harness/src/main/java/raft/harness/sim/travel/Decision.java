@@ -4,12 +4,12 @@ import raft.harness.cluster.Invocation;
 import raft.harness.faults.ActiveFault;
 
 /**
- * A request from outside the simulated world, and its position among the events.
+ * An input to the simulation, such as a request or a fault, and its position among the events.
  *
  * @param afterEvent number of events that had happened before
  * @param timeNanos time on the virtual clock
- * @param byHand true if the user requested this, false if it belongs to the original run that
- *     'load' opened
+ * @param byHand true if the user requested this, false if it belongs to the original run that the
+ *     shell command 'load' opened
  * @param words the shell command that repeats it, or "" for the original run and for workloads
  */
 public record Decision(long afterEvent, long timeNanos, boolean byHand, String words, Act act) {

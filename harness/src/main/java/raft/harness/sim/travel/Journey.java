@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * A saved session with a simulated cluster. It holds the options, each {@link Decision} (a request,
- * a fault or a change by hand), and the user's position among the events. The same journey always
+ * a fault or a changed event), and the user's position among the events. The same journey always
  * gives the same events.
  *
  * @param plant the node's planted bug, or null for the correct node

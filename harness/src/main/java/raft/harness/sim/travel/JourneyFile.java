@@ -121,7 +121,7 @@ public final class JourneyFile {
     /**
      * Reads a journey.
      *
-     * @throws IOException with one sentence that names the file and the problem
+     * @throws IOException if the file cannot be read or is not a journey
      */
     public static Journey read(Path file) throws IOException {
         try {

@@ -5,7 +5,7 @@ import raft.harness.sim.Steppable.Occurrence;
 import java.util.List;
 
 /**
- * One event that happened.
+ * One event of a simulated run, and what it changed.
  *
  * @param number the event's number, from 1
  * @param changes what changed in the nodes
@@ -15,7 +15,7 @@ public record Moment(long number, Occurrence occurrence, List<Change> changes) {
         changes = List.copyOf(changes);
     }
 
-    /** Returns whether this event started a node that was down. */
+    /** Returns whether this event started {@code node} after it was down. */
     public boolean restarts(String node) {
         return changes.contains(new Change(node, "state", "down", "up"));
     }

@@ -42,7 +42,8 @@ public record Recorded(
     }
 
     /**
-     * Returns whether the failure shows before {@link #endNanos}, so that a user can travel to it.
+     * Returns whether a violation occurs by {@link #endNanos}, so that a user can go to that
+     * moment.
      */
     public boolean isSeenToFail() {
         return endedEarly || result.judgment().rule().equals(Judgment.LINEARIZABILITY);

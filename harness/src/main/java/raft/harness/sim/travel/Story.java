@@ -112,8 +112,9 @@ public final class Story {
 
     /**
      * Returns earlier events that matter for a broken rule, although they did not cause the last
-     * event. For a wrong vote, they show the last log change of the voter and of the candidate. For
-     * a node that forgot its state, they show when it had that state, and when it went down.
+     * event. For a wrong vote, these are the last changes to the logs of the voter and the
+     * candidate. If a node forgot its term, vote or log in a restart, one event shows when it
+     * stored that data, and another shows when it went down.
      */
     private List<Line> background(Moment last, Judgment broken) {
         List<Line> lines = new ArrayList<>();
@@ -218,7 +219,10 @@ public final class Story {
         };
     }
 
-    /** Describes a change of state. One fault can change several nodes in the same way. */
+    /**
+     * Describes a change of a node's process state, such as up or down. One fault can change
+     * several nodes in the same way.
+     */
     private static String state(Moment moment, Change change) {
         List<String> nodes =
                 moment.changes().stream()

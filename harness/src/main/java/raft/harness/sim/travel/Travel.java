@@ -32,18 +32,19 @@ import java.util.function.BooleanSupplier;
 /**
  * A simulated cluster that can also go back in time and be changed by hand.
  *
- * <p>As a {@link Cluster}, it runs forward like any other. It records each request from outside as
- * a {@link Decision}. To go back to an earlier event, it replays the recorded decisions in a second
- * simulation. A user can also change what happens to a single pending message, timer or fsync.
+ * <p>As a {@link Cluster}, it runs forward like any other. It records everything that it is asked
+ * to do, such as a client operation or a fault, as a {@link Decision}. To go back to an earlier
+ * event, it replays the recorded decisions in a second simulation. A user can also change what
+ * happens to a single pending message, timer or fsync.
  *
  * <p>A user can load an earlier run. Each decision of that run then happens after the same event as
  * it originally did. Once the user changes something, the event numbers no longer match, so the
- * remaining decisions happen at their original virtual time. The clients then still send the same
- * requests, but skip those that fall due while they wait for an answer. Every difference from the
- * original run is a consequence of the user's change.
+ * remaining decisions happen at their original virtual time. The clients still send the same
+ * requests, but a client skips a request if it is still waiting for an earlier answer. Every
+ * difference from the original run is a consequence of the user's change.
  *
- * <p>A new decision after going back discards the user's later decisions, but not those of the
- * loaded run.
+ * <p>If the user goes back and makes a new decision, the user's later decisions are discarded.
+ * Those of the loaded run remain.
  *
  * <p>Not thread-safe. A background thread prepares the second simulation, but never touches the
  * current one.
@@ -62,7 +63,10 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
                     "members",
                     "state");
 
-    /** Receives everything that happens. After going back, it receives the past again. */
+    /**
+     * Receives decisions, completions and changes in the nodes. When the cluster goes back in time,
+     * the listener receives them again from the start.
+     */
     public interface Listener {
         /** Ignores everything. */
         Listener NONE =
@@ -106,19 +110,21 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     private ArrayDeque<Decision> future;
 
     /**
-     * A new {@link Waypoint} is this many events behind the current event. The waypoint is moved
-     * forward once it has fallen another {@link #WAYPOINT_LAG_MAX_EVENTS} events behind.
+     * The second simulation (a {@link Waypoint}) stops this many events before the current event.
+     * It is moved forward once it has fallen another {@link #WAYPOINT_LAG_MAX_EVENTS} events
+     * behind.
      */
     private static final long WAYPOINT_EVENTS = 4_000;
 
     private static final long WAYPOINT_LAG_MAX_EVENTS = 16_000;
 
     /**
-     * A second copy of the world at an earlier event, from which going back is faster than from the
-     * start. Another thread may still be running the copy up to that event.
+     * A second copy of the simulation ("world"), stopped at an earlier event. To go back, it is
+     * faster to replay from there than from the start. Another thread may still be running the copy
+     * up to that event.
      *
-     * @param event the last event that has happened in that copy; no decision after it has been
-     *     made yet
+     * @param event the last event that has happened in that copy. The copy has not yet made the
+     *     decisions that follow this event
      */
     private record Waypoint(long event, CompletableFuture<Steppable> world) {}
 
@@ -491,10 +497,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         return end;
     }
 
-    /**
-     * Returns the time of the last decision that belongs to the loaded run or is still in the
-     * future; 0 if there is none.
-     */
+    /** Like {@link #lastDecisionNanos}, but ignores the user's past decisions. */
     public long scriptEndNanos() {
         long end = 0;
         for (Decision decision : future) {
@@ -633,8 +636,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     /**
      * Replays events and decisions up to event {@code number}, without recording them.
      *
-     * @param from the last event that has happened in {@code world}, with no decision after it yet;
-     *     -1 for the start
+     * @param from the last event that has happened in {@code world}; -1 for the start. The
+     *     decisions that follow this event must not have been made yet
      * @param taken all decisions, even those before {@code from}
      */
     private static void goOn(Steppable world, long from, long number, List<Told.Decided> taken) {
@@ -652,8 +655,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
 
     /**
      * Keeps a second copy of the world a few thousand events behind this one, to make the next step
-     * back fast. Another thread runs the copy up to that point. One copy is enough, because users
-     * who go back usually continue to go back from there.
+     * back fast. Another thread runs the copy up to that point.
      */
     private void keepWaypoint() {
         long target = world.eventCount() - WAYPOINT_EVENTS;
@@ -809,8 +811,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     @Override
     public CompletableFuture<List<Transition>> transitions(
             Map<String, Transition> after, long timeoutMillis) {
-        // Callers always receive the transitions of all nodes together, so all nodes can
-        // continue after the highest event number in the map.
+        // Each call returns the transitions of all nodes. So the caller already has all
+        // transitions up to the highest event number in the map.
         long last = after.values().stream().mapToLong(Transition::number).max().orElse(0);
         List<Transition> found = new ArrayList<>();
         for (Moment moment :

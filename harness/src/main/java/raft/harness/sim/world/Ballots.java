@@ -18,8 +18,8 @@ import java.util.TreeMap;
 
 /**
  * Checks elections: which nodes may start one, and which candidates may get a vote (§5.2, §5.4.1,
- * thesis §4.2.3 and §9.6). The rules take logs, votes and members from the node's {@link Shadow}.
- * Only its current role, term and leader come from the node itself.
+ * thesis §4.2.3 and §9.6). The checks read logs, votes and members from {@link Shadow}, the
+ * simulator's copy of a node's state. They ask the node only for its role, term and leader.
  *
  * <p>A node processes events in batches, called steps, and the log or the leader may change in the
  * middle of a step. If such a change could justify what the node did, the check reports nothing.
@@ -127,19 +127,19 @@ final class Ballots {
                             + node.shadow.members());
         }
         // A node that hears from a leader must neither vote nor adopt the candidate's term.
-        // Otherwise, a node that was cut off could depose a leader that all others hear (thesis
+        // Otherwise, a node that was cut off could depose a working leader (thesis
         // §4.2.3).
         if (mustRefuse
                 && (memory.term != termBefore
                         || !Objects.equals(memory.votedFor, votedForBefore))) {
             watch.broken(
-                    "votes beside a leader (thesis §4.2.3)",
+                    "no vote while a leader is alive (thesis §4.2.3)",
                     node.id
                             + " voted or changed its term (term "
                             + termBefore
                             + " before, "
                             + memory.term
-                            + " after) because of a vote request, although it heard from a leader");
+                            + " after) because of a vote request, although it knew a live leader");
         }
         for (Event event : events) {
             if (!(event instanceof Event.Receive(NodeId from, Message message))) {
@@ -190,7 +190,7 @@ final class Ballots {
                 request;
         Shadow.Copy memory = candidate.shadow.memory;
         SimNode.Life life = candidate.life;
-        // A snapshot may have replaced the log while the request waited for the disk. The request
+        // A snapshot may have replaced the log before the request was sent. The request
         // then describes the old log. That is safe: the old log lacks committed entries, so the
         // request cannot win the election.
         boolean replaced = memory.base > 0 && memory.lastIndex() == memory.base;
@@ -323,7 +323,7 @@ final class Ballots {
                 watch.broken(
                         "election timer (§5.2)",
                         node.id
-                                + " starts an election, although within the election timeout it "
+                                + " starts an election less than an election timeout after it "
                                 + (heard ? "heard from its leader" : "granted a vote"));
             }
         }
@@ -334,8 +334,8 @@ final class Ballots {
      * at the end of the step.
      *
      * <p>The entry that makes a node a voter can arrive in the same step as the leader's request to
-     * take over. The node reports the start of its election before the step's writes, so the first
-     * check sees the old log.
+     * take over. The node reports the start of its election before the step's writes, so {@link
+     * #stands} sees the old log.
      */
     void logMayHaveChanged(SimNode node) {
         standsWithoutVote = standsWithoutVote && !mayStand(node, standsOnRequest);

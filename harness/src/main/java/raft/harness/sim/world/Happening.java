@@ -4,15 +4,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A future event of the simulation. Events are ordered by time. Events at the same time happen in
- * the order in which they were planned.
+ * the order in which they were scheduled.
  *
- * @param sequence unique number in the order of planning
+ * @param sequence unique number; an event that was scheduled later has a higher one
  * @param node the node where it happens; null if it concerns no single node
- * @param life the node's process that the event belongs to; null if the event survives a restart
+ * @param life the process that the event is meant for (each restart of a node creates a new one);
+ *     null if the event survives a restart
  * @param payload data that depends on the kind
  * @param from number of the sending node, or -1
- * @param cause the event that planned this one, as n for the n-th event that happened; 0 if this
- *     event came from outside the simulation
+ * @param cause number of the event that scheduled this one; events are numbered from 1 as they
+ *     happen. 0 if no event scheduled this one
  */
 record Happening(
         long timeNanos,

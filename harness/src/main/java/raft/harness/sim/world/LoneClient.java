@@ -59,7 +59,7 @@ final class LoneClient {
     private long sequence;
     private long token;
 
-    /** Log index of the last successful request in the session. */
+    /** Log index of the last successful request that was not a read. */
     private long usedIndex;
 
     /** The request that has no answer yet. */
@@ -95,7 +95,7 @@ final class LoneClient {
         world.plan(world.nowNanos() + pause, Happening.Kind.LONE_CLIENT, null, null, null, -1);
     }
 
-    /** Sends the next request, or repeats the last one if its answer does not come. */
+    /** Sends the next request, or repeats the open request if its answer does not come. */
     void act() {
         if (world.quiet()) {
             return;
@@ -113,7 +113,7 @@ final class LoneClient {
         }
         if (awaited == 0 || world.nowNanos() - awaitedSinceNanos > PATIENCE_NANOS) {
             awaitedSinceNanos = world.nowNanos();
-            awaited = sentCount + 1; // The answer can come at once.
+            awaited = sentCount + 1; // Set first, because the answer can come during send.
             send(open);
         }
         plan();
@@ -169,7 +169,8 @@ final class LoneClient {
                 world.watch.broken(
                         "answers",
                         String.format(
-                                "%s answers %s with %s, although no other client uses these keys",
+                                "%s answers %s with %s, which is wrong because no other client"
+                                        + " uses these keys",
                                 node.id, request, answer));
             }
         }
@@ -178,9 +179,8 @@ final class LoneClient {
     }
 
     /**
-     * Returns whether the store may have evicted this session because enough other sessions were
-     * used after it. Half of the store's session limit is enough here, so the store is free to
-     * evict a session somewhat early.
+     * Returns whether the store may have evicted this session. To be lenient, this check accepts an
+     * eviction once the number of sessions used after this one reaches half of the store's limit.
      */
     private boolean mayBeEvicted() {
         List<Entry> log = world.watch.committed();

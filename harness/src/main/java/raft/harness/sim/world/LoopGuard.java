@@ -9,7 +9,10 @@ package raft.harness.sim.world;
  * second thread may run it too. Then the counter may be reset too often, which does no harm.
  */
 public final class LoopGuard {
-    /** Maximum number of jumps in one step. A correct node needs a few thousand. */
+    /**
+     * Maximum number of jumps in one step, such as starting up or handling a batch of inputs. A
+     * correct node needs a few thousand.
+     */
     private static final int TICKS_MAX = 4_000_000;
 
     private static int tickCount;

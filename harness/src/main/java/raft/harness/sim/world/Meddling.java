@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Shows pending events and the state of nodes to a user who travels in time, and moves or repeats
- * events at the user's request.
+ * Lets a user who steps through a simulated run see the pending events and the state of the nodes,
+ * and delay or repeat events.
  */
 final class Meddling {
     private final SimCluster world;
@@ -32,7 +32,7 @@ final class Meddling {
         this.agenda = agenda;
     }
 
-    // ---- The agenda ----
+    // ---- Pending events ----
 
     List<Occurrence> pending() {
         return agenda.all().stream()

@@ -214,7 +214,7 @@ final class Shadow {
                         node.id
                                 + " uses the voters "
                                 + members.voters()
-                                + ", but the newest ones in its log are "
+                                + ", but the newest configuration in its log has "
                                 + voters);
             }
         }
@@ -249,8 +249,8 @@ final class Shadow {
 
     /**
      * Returns whether this node counts towards the majority that a committed entry needs. It counts
-     * if the entry is on its disk. It also counts if it lost the entry, because then it cannot help
-     * to elect a leader that lacks the entry.
+     * if the entry is on its disk. It also counts if disk damage destroyed the entry: such a node
+     * has no vote until it is repaired, so it cannot help to elect a leader that lacks the entry.
      */
     boolean vouchesFor(Entry entry) {
         return durable.termAt(entry.index()) == entry.term()
@@ -378,8 +378,9 @@ final class Shadow {
     }
 
     /**
-     * Returns whether a node may recover this state after a crash: the durable state, plus a prefix
-     * of the unfinished writes. If the log was damaged, only the vote must be kept.
+     * Returns whether the state recovered after a crash is correct. It must be the durable state
+     * plus a prefix of the unfinished writes. If the log was damaged, this checks only the term and
+     * the vote.
      */
     boolean explains(Recovered recovered) {
         return logDamaged ? keepsVote(recovered.hardState()) : explains(recovered, perhaps);

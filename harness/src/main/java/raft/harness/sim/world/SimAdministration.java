@@ -137,7 +137,7 @@ final class SimAdministration {
     private @Nullable FaultOutcome grow(SimFaults.Change change, String name, Begun start) {
         SimNode node = world.machineNamed(name);
         if (node == null) {
-            return outcome(Status.SKIPPED, "there is no machine for " + name);
+            return outcome(Status.SKIPPED, "the simulation has no node named " + name);
         }
         if (start.node == null) {
             Configuration committed = committed();
@@ -209,8 +209,8 @@ final class SimAdministration {
     }
 
     /**
-     * Removes a voter and empties its disk. Healing adds it as a new member. In half of the cases,
-     * the node loses its disk before it is removed.
+     * Removes a voter and empties its disk. Healing adds it as a new member. Sometimes the node
+     * loses its disk before it is removed.
      */
     private @Nullable FaultOutcome replace(SimFaults.Change change, String name, Begun start) {
         FaultOutcome gone = shrink(change, name, start);
@@ -314,7 +314,8 @@ final class SimAdministration {
     }
 
     /**
-     * Returns whether a log has an uncommitted membership change, which could bring a node back.
+     * Returns whether any node's log has an uncommitted membership change. Such a change could
+     * bring a removed node back.
      */
     private boolean isChanging() {
         long next = world.watch.committedCount() + 1;

@@ -36,8 +36,7 @@ final class SimClients {
     private static final long DELAY_MAX_NANOS = 300_000;
 
     /**
-     * Share of the requests in a session that arrive after their client gave up on them, in
-     * permille.
+     * Probability, in permille, that a write with a session arrives after its client gave up on it.
      */
     private static final int LATE_PERMILLE = 20;
 
@@ -85,10 +84,7 @@ final class SimClients {
             this.late = true;
         }
 
-        /**
-         * Sets the next request. It is the same request again, unless the last one opened a
-         * session: then it is the write itself.
-         */
+        /** Takes the next request from the conversation. It may be the same request again. */
         void next() {
             Request next = conversation.request();
             if (!next.equals(request)) {

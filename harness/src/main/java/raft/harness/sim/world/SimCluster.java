@@ -422,7 +422,7 @@ public final class SimCluster implements Steppable {
         return quiet;
     }
 
-    /** Returns the sequence number of the next planned event. */
+    /** Returns the sequence number that the next call of {@link #plan} will assign. */
     long nextSequence() {
         return nextSequence;
     }
@@ -693,10 +693,14 @@ public final class SimCluster implements Steppable {
      * Replaces the disk of a member with an empty one, unless too few intact logs would be left.
      * The operators then remove the member.
      *
-     * <p>Also does nothing in two cases that our node is known not to handle. First, some node does
-     * not know the newest configuration yet, so it would count the member's votes despite the empty
-     * disk. Second, some node uses a configuration that a later leader dropped, so an election may
-     * need this member's vote.
+     * <p>The disk is also kept in two cases that our node cannot handle:
+     *
+     * <ul>
+     *   <li>Some node is down or does not know the newest configuration yet. That node might not
+     *       notice the empty disk, and would then count the member's vote.
+     *   <li>Some node uses a configuration that a later leader dropped. That node might need the
+     *       member's vote to win an election.
+     * </ul>
      */
     void losesDisk(SimNode node) {
         long newest = watch.membersIndex();
@@ -999,7 +1003,7 @@ public final class SimCluster implements Steppable {
      * Returns the voters of the leader's configuration, or the initial voters if there is no
      * leader.
      */
-    @SuppressWarnings("ReferenceEquality") // Cheap, and enough here.
+    @SuppressWarnings("ReferenceEquality") // Comparing references is cheap, and enough here.
     private List<SimNode> members() {
         Configuration now = founders;
         for (SimNode node : nodes) {
@@ -1017,7 +1021,8 @@ public final class SimCluster implements Steppable {
     }
 
     /**
-     * Lets time pass until the condition holds. Returns false if it does not within {@code nanos}.
+     * Lets time pass until the condition holds. Returns false if {@code nanos} pass first, or if a
+     * rule is broken.
      */
     private boolean waitFor(long nanos, BooleanSupplier condition) {
         long deadline = nowNanos + nanos;

@@ -41,8 +41,8 @@ final class SimDisk implements Disk {
     int number = 1;
 
     /**
-     * The file in which the node remembers the other nodes' data directories. It is written at once
-     * and never lost.
+     * Content of the file in which the node remembers the IDs of the other nodes' data directories.
+     * A power loss does not affect this file.
      */
     @Nullable String peersFile;
 
@@ -147,8 +147,8 @@ final class SimDisk implements Disk {
     }
 
     /**
-     * Returns the name of a file in use that has unsynced data, or null. Temporary files and copies
-     * of damaged files are not in use.
+     * Returns the name of a file that has unsynced data, or null. Ignores temporary files and
+     * copies of damaged files.
      */
     @Nullable String unsyncedFile() {
         for (Write write : unsynced) {
@@ -408,9 +408,8 @@ final class SimDisk implements Disk {
     }
 
     /**
-     * Undoes the newest write, except for some of its sectors: half of the time a prefix, otherwise
-     * a random selection. Returns whether the write is torn, so that some sectors are written and
-     * others are not.
+     * Undoes the newest write, but keeps either its first few sectors or a random selection of
+     * them. Returns whether the write is now torn: some sectors are written and others are not.
      */
     private static boolean tear(Write write, long key) {
         byte[] after =

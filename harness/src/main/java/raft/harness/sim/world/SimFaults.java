@@ -46,7 +46,10 @@ final class SimFaults {
     /** Size of a message without its entries. */
     private static final int MESSAGE_BYTES = 64;
 
-    /** A slow link drops messages that would wait longer in its queue, as a real link does. */
+    /**
+     * A slow link drops messages that would wait longer than this in its queue, as a real link
+     * does.
+     */
     private static final long QUEUE_NANOS_MAX = 2_000_000_000L;
 
     private final SimCluster world;
@@ -621,7 +624,10 @@ final class SimFaults {
         return Status.INSTALLED;
     }
 
-    /** Makes the next fsync of each node fail. A node that does not sync in time keeps its data. */
+    /**
+     * Makes the next fsync of each node fail. The fault has no effect on a node that does not sync
+     * in time.
+     */
     private @Nullable Status failSync(
             Change change, List<SimNode> concerned, List<String> evidence) {
         if (change.step == 0) {

@@ -77,10 +77,10 @@ final class SimNode {
 
     private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000;
 
-    /** If recovery may have repaired the log, {@link Survival} checks each of this many syncs. */
+    /** How many syncs {@link Survival} checks after a recovery that may have repaired the log. */
     private static final int DOUBTFUL_SYNCS = 6;
 
-    /** After a segment is replaced, {@link Survival} checks each of this many segment deletions. */
+    /** How many segment deletions {@link Survival} checks after a segment was replaced. */
     private static final int DOUBTFUL_DROPS = 4;
 
     final int number;
@@ -112,8 +112,8 @@ final class SimNode {
     long extraSyncNanos;
 
     /**
-     * If the power is to fail at the next write, the percentage of the unsynced bytes that survive.
-     * Otherwise -1.
+     * The percentage of unsynced bytes that will survive a power loss planned for the next write;
+     * -1 if none is planned.
      */
     int powerLostKeepingPercent = -1;
 
@@ -144,7 +144,7 @@ final class SimNode {
     /** Why the process refused to start, or null. */
     @Nullable String refusedToStart;
 
-    /** How far the user has moved the clock ahead. */
+    /** How far {@link #jumpToDeadline} has moved the clock ahead, to make timers expire early. */
     private long aheadNanos;
 
     private long awakeSinceNanos;
@@ -363,7 +363,8 @@ final class SimNode {
     void losesDisk() {
         LogEnd end = new LogEnd(shadow.durable.lastTerm(), shadow.durable.lastIndex());
         lostEverything();
-        // A leader may still count on what the node acknowledged before an earlier loss.
+        // If the node has lost a disk before, keep the later of the two log ends. A leader may
+        // still count on the entries of either disk.
         shadow.diskLostAt = shadow.diskLostAt == null ? end : shadow.diskLostAt.max(end);
     }
 
@@ -629,8 +630,8 @@ final class SimNode {
      * Cuts the machine's power.
      *
      * @param keptPercent share of the unsynced bytes that reached the disk
-     * @return what was lost, or null if the process was already down and the planned power loss had
-     *     not happened
+     * @return what was lost, now or in the power loss that {@link #powerLostKeepingPercent}
+     *     planned; null if the process was down for another reason
      */
     SimDisk.@Nullable Loss lostPower(int keptPercent) {
         SimDisk.Loss before = loss;
@@ -1174,7 +1175,8 @@ final class SimNode {
         @Override
         public Status describe(
                 Raft raft, KeyValueStore store, int pending, List<Status.Change> changes) {
-            throw new IllegalStateException("the simulator reads the status from the algorithm");
+            throw new IllegalStateException(
+                    "describe must not be called: the simulator asks Raft directly");
         }
     }
 

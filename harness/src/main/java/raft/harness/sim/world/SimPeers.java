@@ -36,8 +36,9 @@ final class SimPeers {
     private final @Nullable Hello[] greetings;
 
     /**
-     * Whether each node's promises (votes and acknowledgements) count. They do not if it has lost
-     * its disk. Computed only for a new connection or new members, not for every message.
+     * Whether each node's promises (votes and acknowledgements) count. A node that has lost its
+     * disk is not trusted. Computed only for a new connection or new members, not for every
+     * message.
      */
     private final boolean[] trusted;
 

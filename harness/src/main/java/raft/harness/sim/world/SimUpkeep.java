@@ -32,7 +32,7 @@ final class SimUpkeep {
     private static final int BULK_BYTES_MAX = 9 << 10;
 
     enum Act {
-        /** Any operator request. */
+        /** A random operator request, or the loss of a disk. */
         ANY,
         /** A large entry. */
         BULK,

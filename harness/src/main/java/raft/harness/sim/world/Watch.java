@@ -66,8 +66,8 @@ final class Watch {
 
     /**
      * How often each command may still be applied: once for each request that was not refused.
-     * Requests with equal commands share one count, because they cannot be told apart. Never
-     * iterated, so the order does not matter.
+     * Requests with equal commands share one count, because they cannot be told apart. The map is
+     * never iterated, so its order cannot affect a run.
      */
     private final Map<Bytes, Integer> mayApply = new HashMap<>();
 
@@ -216,7 +216,9 @@ final class Watch {
                 long expected = log.lastIndex() + 1;
                 for (Entry entry : entries) {
                     if (entry.index() != expected++) {
-                        broken("log", node.id + " left a gap before " + entry.index());
+                        broken(
+                                "log",
+                                node.id + " left a gap in its log before index " + entry.index());
                         return;
                     }
                     rules.holds(node.id.name(), entry.index(), entry.term(), before, entry);
@@ -317,7 +319,7 @@ final class Watch {
                 () ->
                         "truncates its log after index "
                                 + lastIndex
-                                + ", but acknowledged "
+                                + ", but acknowledged index "
                                 + acknowledged
                                 + " in its current term "
                                 + log.term);
@@ -382,7 +384,7 @@ final class Watch {
             case Message.PreVoteReply reply when reply.granted() ->
                     ballots.preVoteGranted(node, to, reply.prospectiveTerm());
             case Message.HeartbeatReply(long term, long round, boolean _) -> {
-                // Heartbeats are frequent, so create the message only if it is needed.
+                // Heartbeats are frequent, so build the text only if the rule is broken.
                 if (round != Message.HeartbeatReply.NO_ROUND
                         && round > promises.heardRound(term, node.number)) {
                     broken(
@@ -430,7 +432,7 @@ final class Watch {
                         () ->
                                 "leads term "
                                         + transition.term()
-                                        + " without committed index "
+                                        + " without the committed entry at index "
                                         + last);
             }
             case CANDIDATE -> {
@@ -603,7 +605,9 @@ final class Watch {
         long durable = raft.durableIndex();
         if (node.shadow.durable.termAt(durable) != memory.termAt(durable)
                 && !node.shadow.isInSnapshot(durable)) {
-            broken("durability", node.id + " treats index " + durable + " as durable");
+            broken(
+                    "durability",
+                    node.id + " treats index " + durable + " as durable, but it is not");
         }
         node.shadow.goesBy(raft.configuration(), this, node);
         if (raft.commitIndex() > committed.size()) {
@@ -612,7 +616,7 @@ final class Watch {
                     node.id
                             + " committed up to index "
                             + raft.commitIndex()
-                            + ", but applied less");
+                            + ", but no node has applied that entry");
         }
         if (node.shadow.leadsSinceNanos >= 0) {
             if (raft.commitIndex() > node.shadow.commitIndex
@@ -667,7 +671,7 @@ final class Watch {
                                 + peer.id()
                                 + " has the entries up to index "
                                 + peer.matchIndex()
-                                + ", but that follower acknowledged only "
+                                + ", but that follower acknowledged only index "
                                 + promised
                                 + " in term "
                                 + raft.term());

@@ -35,7 +35,7 @@ final class Words {
             case OBSERVE -> "harness asks for the status";
             case SNAPSHOT -> at + " snapshot: " + happening.payload();
             case UPKEEP -> "an operator acts";
-            case LONE_CLIENT -> "the client with its own keys acts";
+            case LONE_CLIENT -> "a client outside the workload acts";
             case DISK_WORK -> at + " disk: " + happening.payload();
         };
     }

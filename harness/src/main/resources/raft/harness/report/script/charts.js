@@ -225,7 +225,7 @@ function scatter() {
     if (ms < low) low = ms;
     if (ms > high) high = ms;
   }
-  // Sorted by end time, so that only visible operations are visited. The logarithm of each latency is computed once.
+  // Sort by end time, so that drawing can skip operations outside the visible range. Compute the logarithm of each latency only once.
   for (const group of groups) {
     const list = Int32Array.from(group.list).sort((m, n) => end[m] - end[n]);
     group.at = Float64Array.from(list, i => end[i]);
@@ -278,7 +278,7 @@ function scatter() {
             g.fillRect(X - size / 2, Y - size / 2, size, size);
             continue;
           }
-          // One path of thousands of shapes would be much slower than many small ones.
+          // Many short paths are drawn much faster than one path with thousands of shapes.
           if ((++count & 127) === 0) {
             g.fill();
             g.beginPath();

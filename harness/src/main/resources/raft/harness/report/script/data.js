@@ -1,4 +1,4 @@
-/* Unpacks the data of the run. Operations are stored in columns. Times are microseconds since the run began. */
+/* Unpacks the data of the run. Operations are stored as one array per field. Times are microseconds since the run began. */
 
 const started = performance.now();
 const $ = id => document.getElementById(id);
@@ -111,7 +111,7 @@ const clock = us => {
   return (us / 1e6).toFixed(span > 2e7 ? 1 : span > 2e5 ? 3 : 6) + " s";
 };
 const at = us => (us / 1e6).toFixed(3) + " s";
-// Reads are labelled with their result, other operations with their arguments.
+// These operations are labelled with their result, all others with their arguments.
 const brings = name => /^(read|get|acquire|dequeue|poll|pop)$/.test(name);
 const words = (name, k, ok, v) =>
   name +

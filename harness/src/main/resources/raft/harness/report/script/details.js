@@ -89,7 +89,7 @@ function select(what, quiet) {
           "time",
           at(start[i]) +
             " to " +
-            (O.d[i] < 0 ? "no answer" : at(end[i])) +
+            (O.d[i] < 0 ? "the end of the history" : at(end[i])) +
             ", " +
             (O.d[i] < 0 ? "still open" : duration(end[i] - start[i])),
         ],
@@ -127,7 +127,7 @@ function select(what, quiet) {
       el("p", {}, el("b", {}, x.name)),
       kv([
         ["action", x.action],
-        ["active", (x.proven ? "proven, " : x.status + ", ") + at(x.from) + " to " + at(x.to)],
+        ["status", (x.proven ? "proven, " : x.status + ", ") + at(x.from) + " to " + at(x.to)],
         ["evidence", x.evidence.join("; ")],
         ["healed", (x.healed ? "proven: " : "not proven. ") + x.healEvidence.join("; ")],
       ]),

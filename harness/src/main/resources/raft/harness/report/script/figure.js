@@ -21,7 +21,7 @@ function figure() {
       }
     }
   });
-  // Use the available width, so that the end, with the contradiction, is visible without scrolling.
+  // Fit the columns to the available width, so that the last events are visible without scrolling.
   const left = 92,
     room = host.clientWidth - left - 40,
     wide = Math.round(Math.max(28, Math.min(150, room / events.length))),

@@ -1,4 +1,4 @@
-/* The lists below the timeline: operations and log lines of the visible part. */
+/* The lists below the timeline: the operations and log lines in the visible time range. */
 
 let listTimer = 0;
 function scheduleLists() {

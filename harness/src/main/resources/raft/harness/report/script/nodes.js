@@ -80,7 +80,7 @@ function drawLogLines(node, row) {
   }
 }
 
-/* Marks each truncation of the node's Raft log if the view is shorter than 20 s. If no messages were recorded, draws the node's votes as arrows. */
+/* Marks each truncation of the node's Raft log if less than 20 s of the run are in view. If no messages were recorded, draws the node's votes as arrows. */
 function drawChanges(node, row) {
   for (const [when, topic, , value] of node.changes) {
     if (when < view.from || when > view.to) continue;
@@ -199,7 +199,7 @@ function messageAt(px, py) {
 
 // ---- Failures ----
 
-/* Marks operations that contradict each other with a vertical line at their start and at their end.
+/* Marks the start and the end of a contradiction in the history with dashed vertical lines.
    Marks a broken Raft rule with one vertical line, and with a ring at each node involved. */
 function drawFailures() {
   for (const failure of failures) {

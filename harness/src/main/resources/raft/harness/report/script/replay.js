@@ -169,7 +169,7 @@ $("moment").addEventListener("input", () => {
 $("replay-unknown").textContent = !D.nodes.some(node => node.changes.length)
   ? "? means unknown: these nodes did not report their votes, commits or logs."
   : !nodeHistories.every(history => history.reportsLog)
-    ? "? means unknown: these nodes report what they commit, but not their other log entries."
+    ? "? means unknown: these nodes report their commit index, but not their log entries."
     : D.nodes.some(node => node.startsLate || node.endsEarly)
       ? "? means unknown: this page has the nodes' states only near the " + (failures.length ? "failure." : "run's end.")
       : "";

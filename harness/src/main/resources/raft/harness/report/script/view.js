@@ -19,7 +19,7 @@ const failures = D.failures.map(([from, to, rule, words]) => ({
 }));
 const failing = failures.length ? failureView(failures[0]) : null;
 
-/* Returns the part of the run to show for a failure. For a long failure, this is only its end, so that the messages stay readable. */
+/* Returns the part of the run to show for a failure. If the failure spans too many messages to draw clearly, returns only its end. */
 function failureView({ from, to }) {
   const MESSAGES_BEFORE = innerWidth < 600 ? 50 : 120;
   const before = D.messages.filter(message => message[0] <= to);

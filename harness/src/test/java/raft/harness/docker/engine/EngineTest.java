@@ -17,7 +17,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
-/** Checks the messages that users see when there is no usable engine. Needs no engine. */
+/**
+ * Checks the messages that users see when there is no usable Docker engine. These tests run without
+ * Docker.
+ */
 final class EngineTest {
     @Test
     void withoutAnEngineTheCommandThatStartsOneIsNamed(@TempDir Path folder) {

@@ -12,8 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Plants typical mistakes in the example program. The course must find each mistake in its chapter,
- * with a message that names the mistake.
+ * Plants typical mistakes in the example program. Each mistake belongs to one chapter of the {@link
+ * Course}. The check of that chapter must fail with a message that names the mistake.
  */
 final class CourseTest {
     private static final Abilities ALL = new Abilities(true, true, true);

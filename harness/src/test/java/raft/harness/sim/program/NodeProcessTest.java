@@ -7,7 +7,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeProcessTest {
     /**
-     * Python prints the cause last, Go and Java first, and Rust in the line after "panicked at".
+     * Python prints the cause of a crash last. Go and Java print it first. Rust prints it in the
+     * line after "panicked at".
      */
     @ParameterizedTest
     @CsvSource(

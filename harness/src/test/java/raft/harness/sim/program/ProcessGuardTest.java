@@ -19,7 +19,8 @@ class ProcessGuardTest {
     /**
      * Stands in for the lab in a second JVM. It prints a temporary folder and the process ID of a
      * program that it started, then waits to be killed. The program ends when its input is closed,
-     * but its child process keeps running. That child has no environment variables.
+     * but its child process keeps running. That child clears its environment, so the guard cannot
+     * find it by an environment variable.
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Program parent = Program.find("sh", List.of("-c", "env -i sleep 600 & read -r _"));
@@ -62,7 +63,7 @@ class ProcessGuardTest {
         }
     }
 
-    /** Waits until the program's child has replaced its environment. */
+    /** Waits until the program's child runs 'sleep' with an empty environment. */
     private static ProcessHandle childWithoutEnvironment(ProcessHandle program) throws Exception {
         while (true) {
             for (ProcessHandle child : program.children().toList()) {

@@ -86,7 +86,10 @@ class ProgramRunsTest {
                 .containsPattern("n\\d answered line \\d+ differently the second time: a clock");
     }
 
-    /** An old AppendEntries truncates the follower's log. Maelstrom's Python Raft has this bug. */
+    /**
+     * In this wrong variant, a delayed AppendEntries truncates the follower's log. Maelstrom's
+     * Python Raft has this bug.
+     */
     @Test
     void truncationByOldMessagesIsFoundAndTheSavedScenarioRepeatsIt() throws Exception {
         ProgramRuns runs =

@@ -109,10 +109,13 @@ final class TravelTest {
         assertThat(witness.restarts).isEqualTo(1);
     }
 
-    /** Every way to reach an event gives the same world and the same calls of the listener. */
+    /**
+     * Every way to reach an event gives the same simulation state and the same calls of the
+     * listener.
+     */
     @Test
     void goingBackEndsWhereAFreshRunDoes() {
-        // Travel prepares a second simulation for going back only if the run is long enough.
+        // To go back faster, Travel keeps a second simulation. Only a long run tests that.
         Recorded recorded = Recorded.of(Scenario.ofSeed(3, 30_000), NodeCode.right());
         Witness goer = new Witness();
         Travel travel =
