@@ -59,7 +59,7 @@
     <!-- JUnit tags that surefire runs or skips. The profile 'nightly' overrides both lists. -->
     <test.groups/>
     <test.excludedGroups>containers,browser,terminal,nightly</test.excludedGroups>
-    <!-- Number of test classes that run at the same time. They share one JVM, so each class is loaded and compiled only once. -->
+    <!-- Number of test classes that run at the same time. They share one JVM, so code is loaded and JIT-compiled only once. -->
     <test.threads>4</test.threads>
     <!-- Most test JVMs live for about a minute. Without the optimising compiler they need a third less time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
@@ -170,7 +170,7 @@
           <configuration>
             <forkCount>3</forkCount>
             <trimStackTrace>false</trimStackTrace>
-            <!-- These tests start many JVMs for a few seconds. The optimising compiler would need half of the processor time. -->
+            <!-- These tests start many short-lived JVMs. The optimising compiler would use half of their processor time. -->
             <argLine>-XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
             <environmentVariables>
               <RAFT_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</RAFT_JAVA_OPTIONS>
@@ -279,7 +279,7 @@
             <version>3.2.8</version>
             <executions><execution><goals><goal>sign</goal></goals></execution></executions>
           </plugin>
-          <!-- The published pom stands alone, so the parent is not published. -->
+          <!-- Makes the published pom self-contained, so its parent need not be published. -->
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>

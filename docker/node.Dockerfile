@@ -1,4 +1,4 @@
-# The node's image: the runtime image plus one small layer with the jar. So when the jar changes, the image is rebuilt within a second.
+# The node's image: the image with the Java runtime, plus one small layer with the jar. So when the jar changes, the image is rebuilt within a second.
 ARG RUNTIME
 FROM ${RUNTIME}
 COPY raft-node.jar /opt/raft/raft-node.jar

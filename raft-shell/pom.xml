@@ -97,7 +97,7 @@
         </configuration>
       </plugin>
       <!-- The launcher ./raft runs this module's jar in raft-shell/target. The jar's manifest lists the libraries in lib/.
-           With a wildcard (lib/*), their order would depend on the file system, and Java ignores its class cache if the order changes. -->
+           With a wildcard (lib/*), their order would depend on the file system, and Java ignores its class cache (CDS archive) if the order changes. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

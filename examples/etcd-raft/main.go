@@ -1,8 +1,8 @@
 // Command etcd-raft is one node of a key-value store. It uses etcd's Raft library unmodified.
 //
 // It speaks Maelstrom's protocol (JSON lines) and serves the workload lin-kv; reads go through the log.
-// If the lab offers its protocol extension (docs/programs.md), the node takes the time, a random seed and a disk
-// folder from the lab, and reports its state after each line. Otherwise it runs in real time and in memory only.
+// If the lab offers its protocol extension (docs/programs.md), the node gets its clock, a random seed and a disk
+// folder from the lab, and reports its state after each input line. Otherwise it runs in real time and in memory only.
 package main
 
 import (

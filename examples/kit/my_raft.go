@@ -1,6 +1,6 @@
 // The starter kit of the course in docs/course. It reads and writes messages and keeps time.
 //
-// Copy it, and write your Raft into Node:
+// Copy it, and write your Raft in the type Node. To test it, run:
 //
 //	go build -o my_raft my_raft.go && ./raft test --bin ./my_raft --chapter 1
 package main

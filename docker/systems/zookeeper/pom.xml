@@ -18,7 +18,7 @@
         <!-- The server logs through slf4j-simple, so exclude the other logging libraries. -->
         <exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-log4j12</artifactId></exclusion>
         <exclusion><groupId>ch.qos.logback</groupId><artifactId>*</artifactId></exclusion>
-        <!-- Only for TLS with OpenSSL. -->
+        <!-- This library is needed only for TLS with OpenSSL. -->
         <exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion>
       </exclusions>
     </dependency>

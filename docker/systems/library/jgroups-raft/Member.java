@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 /** One member of a jgroups-raft cluster. Reads and writes are entries of its log. */
 final class Member implements Store, StateMachine {
     /**
-     * The usual protocols for TCP. A missing member is noticed after two seconds; the default is
-     * 40.
+     * The usual JGroups protocol stack for TCP. It notices a missing member after 2 seconds instead
+     * of the default 40.
      */
     private static final String PROTOCOLS =
             """

@@ -73,8 +73,8 @@ final class ArchitectureTest {
     }
 
     /**
-     * The state machine may use these I/O classes, because it reads snapshots from streams. None of
-     * them opens files.
+     * The state machine may use these I/O classes, because it reads snapshots from streams. These
+     * classes do not open files.
      */
     private static final java.util.List<String> READ_FROM =
             java.util.List.of(

@@ -10,7 +10,7 @@ public enum Refusal {
     BUSY(2),
     /** The request violates the protocol. */
     INVALID(3),
-    /** The key, the value, the frame or the resulting content of the key is too large. */
+    /** A key, value or frame is too large, or the write would make stored data too large. */
     TOO_LARGE(4),
     /** This server does not know the operation or a flag. */
     UNSUPPORTED(5),

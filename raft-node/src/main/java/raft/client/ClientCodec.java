@@ -104,8 +104,8 @@ public final class ClientCodec {
     /**
      * Reads a request.
      *
-     * @throws ProtocolException with the frame's request id if it has one. Only that request is
-     *     then refused, and the connection stays usable
+     * @throws ProtocolException if the frame is invalid. If the exception has a request id other
+     *     than 0, the connection stays usable
      */
     public static Call decodeCall(ByteBuffer frame) throws ProtocolException {
         if (frame.remaining() < ID_BYTES) {
@@ -126,8 +126,8 @@ public final class ClientCodec {
     /**
      * Reads what {@link #encodeCommand} wrote.
      *
-     * @throws ProtocolException with request id 0. Its message depends only on the bytes, so every
-     *     node gives the same answer
+     * @throws ProtocolException if the bytes are invalid. The error message depends only on the
+     *     bytes, so every node reports the same error
      */
     public static Request decodeCommand(Bytes command) throws ProtocolException {
         return CommandCodec.read(new Fields(ByteBuffer.wrap(command.unsafeArray()), 0));
@@ -135,7 +135,7 @@ public final class ClientCodec {
 
     // ---- replies
 
-    /** Encodes a reply as a frame. Long messages are truncated. */
+    /** Encodes a reply as a frame. Long error messages are truncated. */
     public static ByteBuffer encodeAnswer(long id, Reply reply) {
         return Output.frame(
                 out -> {
@@ -163,7 +163,7 @@ public final class ClientCodec {
     /**
      * Reads what {@link #encodeResult} wrote.
      *
-     * @throws ProtocolException with request id 0
+     * @throws ProtocolException if the bytes are invalid
      */
     public static Result decodeResult(Bytes bytes) throws ProtocolException {
         Fields in = new Fields(ByteBuffer.wrap(bytes.unsafeArray()), 0);

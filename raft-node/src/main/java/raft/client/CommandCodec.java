@@ -92,9 +92,9 @@ final class CommandCodec {
         }
         if (lowestOpen < 1 || sequence < lowestOpen) {
             throw in.invalid(
-                    "Expected 1 <= lowest open <= sequence, but got sequence "
+                    "The field 'lowest open' must be between 1 and the sequence number "
                             + sequence
-                            + " and lowest open "
+                            + ", not "
                             + lowestOpen
                             + ".");
         }

@@ -123,7 +123,8 @@ public final class Credentials {
 
     /**
      * Returns the context for connections that do not use {@link #serverEngine} or {@link
-     * #clientEngine}. A server must then demand client certificates itself.
+     * #clientEngine}. The context does not demand client certificates, so a server must turn that
+     * on.
      */
     public SSLContext context() {
         return context;

@@ -34,8 +34,8 @@ public final class Limits {
     public static final int LIST_KEYS_MAX = 1000;
 
     /**
-     * Maximum number of answers that a session stores. A write is refused if its sequence number is
-     * at least this far above that of the client's oldest unanswered write.
+     * Maximum number of answers that a session stores. A write is refused if it is this many or
+     * more sequence numbers ahead of the client's oldest unanswered write.
      */
     public static final int SESSION_ANSWERS_MAX = 1024;
 

@@ -75,7 +75,7 @@ public sealed interface Request {
             checkKeySize(startAfter, 0);
             if (limit < 1 || limit > Limits.LIST_KEYS_MAX) {
                 throw new IllegalArgumentException(
-                        "a listing has 1 to " + Limits.LIST_KEYS_MAX + " keys, not " + limit);
+                        "the limit must be 1 to " + Limits.LIST_KEYS_MAX + " keys, not " + limit);
             }
         }
     }
@@ -241,9 +241,7 @@ public sealed interface Request {
         /** Creates a session. Answers {@link Result.Number}: its id. */
         record Register() implements Session {}
 
-        /**
-         * Marks a session as used without a write, so that it is not the next one to be evicted.
-         */
+        /** Marks a session as recently used, so that it is not the next one to be evicted. */
         record KeepAlive(long session) implements Session {}
 
         /** Ends a session and forgets its answers. */
@@ -298,12 +296,15 @@ public sealed interface Request {
             }
         }
 
-        /** Takes a snapshot now, on any node. Answers {@link Result.Number}: its log index. */
+        /**
+         * Takes a snapshot now. Any node accepts this request. Answers {@link Result.Number}: the
+         * snapshot's log index.
+         */
         record TakeSnapshot() implements Admin {}
 
         /**
-         * Starts an election now, without a pre-vote, on any voter except the leader. Answers
-         * {@link Result.Done}.
+         * Starts an election now, without a pre-vote. Any voter except the leader accepts this
+         * request. Answers {@link Result.Done}.
          */
         record StartElection() implements Admin {}
 

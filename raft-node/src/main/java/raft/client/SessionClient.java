@@ -16,14 +16,13 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * A client of the whole cluster that retries until it has an answer or its time is up. It follows
  * leader hints, tries other nodes and reconnects. Writes go through a session, so each runs at most
- * once even if it is sent several times (thesis §6.3). If the server does not support sessions, a
- * write is not repeated after a missing answer.
+ * once even if it is sent several times (thesis §6.3). The client sends a request again after two
+ * seconds without an answer, unless that is unsafe. It is unsafe for administrative requests, and
+ * for writes if the server does not support sessions.
  *
  * <p>{@link Reply.Ok} means that the request took effect once. {@link Reply.Refused} means that it
  * did not take effect and never will. {@link Reply.Unknown} means that the client could not find
- * out in time. If there is no answer within two seconds, the client sends the request again.
- * Administrative requests are not safe to repeat, so it waits for their answer until the time is
- * up.
+ * out in time.
  *
  * <p>One call runs at a time; calls from several threads wait for each other. To send a request
  * without retries, use {@link ClientConnection}.
@@ -252,7 +251,7 @@ public final class SessionClient implements AutoCloseable {
         }
 
         /**
-         * Returns whether the refusal applies only to this attempt, so that an earlier attempt may
+         * Returns whether the refusal applies only to this attempt. If so, an earlier attempt may
          * have taken effect. WRONG_TYPE applies to all attempts, because the session stores that
          * answer and repeats it.
          */

@@ -29,8 +29,8 @@ final class Compaction {
     }
 
     /**
-     * Takes a snapshot if one is due. It covers only entries that are on this node's own disk, so a
-     * snapshot is never ahead of the durable log.
+     * Takes a snapshot if one is due. It covers only entries that are on this node's own disk, so
+     * it is never ahead of the durable log.
      */
     void considerSnapshot() {
         if (state.appliedIndex() == snapshots.newestIndex()) {
@@ -71,8 +71,8 @@ final class Compaction {
     /** Adopts a snapshot of committed entries that is now on the disk, and compacts the log. */
     private void adopt(Snapshot snapshot) {
         if (snapshot.index() == snapshots.newestIndex()) {
-            // This node has both taken this snapshot and received it from the leader. The two
-            // copies share one file, so it must not be deleted.
+            // This node has both taken this snapshot and received it from the leader. Both copies
+            // were written to the same path, so that file must not be deleted.
             return;
         }
         if (snapshot.index() < snapshots.newestIndex()) {
@@ -236,8 +236,8 @@ final class Compaction {
     void snapshotSpoilt(long index, long term) {
         Snapshots.Receipt receipt = snapshots.receipt();
         if (receipt != null && receipt.index == index && receipt.term == term) {
-            // The leader gets no answer, so it will send the final chunk again. This node then asks
-            // for the snapshot from its beginning.
+            // The snapshot was discarded. The leader gets no answer, so it resends the final chunk.
+            // This node then asks for the snapshot from its beginning.
             snapshots.receipt(null);
         }
     }

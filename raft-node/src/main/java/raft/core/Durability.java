@@ -91,8 +91,8 @@ final class Durability {
      * Notes that everything up to {@code ticket} is durable.
      *
      * <p>A batch makes durable all entries that the log held when the batch was issued, except
-     * those that were truncated since. The exception holds even if the same entry was appended
-     * again: the queued truncation will still remove the batch's copy from the disk.
+     * those that were truncated since. A truncated entry does not count even if it was appended
+     * again, because the queued truncation will still remove this batch's copy from the disk.
      */
     void persisted(long ticket, long nowNanos) {
         silentSinceNanos = nowNanos;

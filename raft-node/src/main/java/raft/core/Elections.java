@@ -4,8 +4,8 @@ import raft.base.Refusal;
 
 /**
  * Elections (§5.2, §5.4.1) with pre-votes (thesis §9.6). This node refuses to vote while a leader
- * is alive (thesis §4.2.3). It also refuses while a leader's lease may depend on this node (thesis
- * §6.4.1).
+ * is alive (thesis §4.2.3). It also refuses while the last leader's lease may still be valid
+ * (thesis §6.4.1).
  */
 final class Elections {
     private final State state;
@@ -50,8 +50,8 @@ final class Elections {
                     state.term(), null, "election timeout; this node may not start an election");
         }
         if (membership.latest().contains(config.self())) {
-            // The leader sends nothing to a removed learner. So a learner sends pre-vote requests
-            // to the voters, or it would never learn of its removal.
+            // This node may be a learner that was removed without knowing it. If so, the leader
+            // answers the pre-vote request with the entries up to the removal.
             transitions.askForPreVotes();
         }
         electionTimer.draw(state.nowNanos());
@@ -98,7 +98,7 @@ final class Elections {
     }
 
     /**
-     * Returns whether a leader's lease may still depend on this node (thesis §6.4.1).
+     * Returns whether the last leader's lease may still be valid (thesis §6.4.1).
      *
      * <p>A follower that sees a higher term forgets its leader. But the old leader may serve reads
      * until its lease ends. So this node does not vote until an election timeout has passed since
@@ -210,7 +210,7 @@ final class Elections {
             state.refuse(
                     requestId,
                     Refusal.NOT_POSSIBLE_NOW,
-                    "A leader's lease may depend on this node; transfer the leadership instead.");
+                    "The leader's lease may still be valid; transfer the leadership instead.");
         } else {
             // The others should vote even if they hear from a live leader, unless leases are
             // enabled.

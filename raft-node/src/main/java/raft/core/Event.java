@@ -54,7 +54,8 @@ public sealed interface Event {
     record ChangeMembership(long requestId, Change change) implements Event {}
 
     /**
-     * An operator, or a node that is about to stop, asks the leader to hand over (thesis §3.10).
+     * An operator, or a node that is about to stop, asks the leader to transfer its leadership
+     * (thesis §3.10).
      *
      * @param to the new leader; null for the reachable voter with the longest log
      */

@@ -91,8 +91,8 @@ final class Following {
 
     /**
      * Returns the message without the entries that this node has compacted. They are committed, so
-     * the leader has the same ones (§5.4.3). If the message ends before the log's base index, it is
-     * returned unchanged.
+     * the leader has the same ones (§5.4.3). If the message ends before the last compacted entry,
+     * it is returned unchanged.
      */
     private Message.AppendEntries withoutCompacted(Message.AppendEntries append) {
         long baseIndex = log.baseIndex();

@@ -60,8 +60,8 @@ final class Heartbeats {
     /**
      * Returns whether the leader may serve reads by its lease (thesis §6.4.1).
      *
-     * <p>Such a read uses the current state machine. That is enough, because each {@link Raft#step}
-     * applies all committed entries before it returns.
+     * <p>Such a read need not wait for the state machine, because each {@link Raft#step} applies
+     * all committed entries before it returns.
      */
     boolean leaseHolds(Role.Leader leader) {
         return config.leaseDriftPercent() != RaftConfig.NO_LEASE
@@ -75,8 +75,9 @@ final class Heartbeats {
      * Extends the lease if a majority has answered a new round.
      *
      * <p>A node that received a heartbeat refuses to elect another leader for one election timeout
-     * on its own clock. So the lease starts when the heartbeat was sent, before any node received
-     * it. The lease is shorter than the timeout, because this node's clock may be the slower one.
+     * on its own clock. The lease must end before that timeout does. So the lease counts from when
+     * the heartbeat was sent. It is also shorter than the timeout, because the leader's clock may
+     * be slow.
      */
     void extendLease(Role.Leader leader) {
         if (leader.unconfirmedRounds.isEmpty()) {

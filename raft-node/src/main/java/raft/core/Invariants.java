@@ -15,8 +15,8 @@ import java.util.TreeMap;
  * <p>{@link #check} runs after each step. Methods such as {@link #committed} each check one action
  * of a leader.
  *
- * <p>Other classes check these rules, because it is cheaper there: the log is contiguous and its
- * terms never decrease ({@link RaftLog#append}), committed entries are never truncated ({@link
+ * <p>The following rules are cheaper to check in other classes: the log is contiguous and its terms
+ * never decrease ({@link RaftLog#append}), committed entries are never truncated ({@link
  * RaftLog#truncate}), and a leader never follows another leader of the same term ({@link
  * Transitions#followLeader}).
  */
@@ -58,13 +58,13 @@ final class Invariants {
         require(
                 raft.commitIndex() >= commitIndex,
                 raft,
-                "what is committed stays (§5.3): the commit index fell from %s to %s",
+                "committed entries must stay (§5.3): the commit index fell from %s to %s",
                 commitIndex,
                 raft.commitIndex());
         require(
                 raft.appliedIndex() >= appliedIndex,
                 raft,
-                "what is applied stays (§5.3): the applied index fell from %s to %s",
+                "applied entries must stay (§5.3): the applied index fell from %s to %s",
                 appliedIndex,
                 raft.appliedIndex());
         // applied ≤ commit ≤ last; durable ≤ last.
@@ -172,9 +172,9 @@ final class Invariants {
     }
 
     /**
-     * Checks that a leader sends a member no entries from before the member was added. Those
-     * entries may list a voter that has since lost its disk. That node has forgotten its votes, so
-     * it might vote twice in one term.
+     * Checks that a leader sends a member only entries that were appended after the member joined.
+     * An older configuration may list a voter that has since lost its disk. That node has forgotten
+     * its votes, so it might vote twice in one term.
      */
     static void sent(NodeId peer, Progress progress, int entryCount) {
         if (entryCount > 0 && progress.nextIndex() <= progress.addedIndex()) {
@@ -183,7 +183,7 @@ final class Invariants {
                             + peer
                             + " was added by entry "
                             + progress.addedIndex()
-                            + ", but is sent entries from "
+                            + ", but the leader sends it entries from index "
                             + progress.nextIndex()
                             + " on");
         }
@@ -244,8 +244,8 @@ final class Invariants {
     }
 
     /**
-     * Checks that match ≤ last and match &lt; next for every follower. Within a term, match never
-     * falls, unless the follower lost entries.
+     * Checks that each follower's match index is in the leader's log and below its next index.
+     * Within a term, the match index falls only if the follower lost entries.
      */
     private void checkFollowers(Raft raft, boolean ledBefore) {
         if (!ledBefore) {
@@ -263,7 +263,7 @@ final class Invariants {
             require(
                     match < next,
                     raft,
-                    "match is before next (§5.3): match %s, next %s",
+                    "match index is below next index (§5.3): match %s, next %s",
                     match,
                     next);
             Long before = matchIndexes.put(peer.getKey(), match);
@@ -271,7 +271,7 @@ final class Invariants {
             require(
                     before == null || before <= match || mayFall,
                     raft,
-                    "match only rises in a term (§5.3): match fell from %s to %s",
+                    "match index only rises within a term (§5.3): it fell from %s to %s",
                     before == null ? 0 : before,
                     match);
         }
@@ -291,8 +291,8 @@ final class Invariants {
         require(
                 !own || raft.commitIndex() >= raft.termStartIndex(),
                 raft,
-                "a leader commits before it changes members (thesis §4.1): commit %s, but"
-                        + " its term starts at index %s",
+                "a leader commits an entry of its term before it changes members (thesis §4.1):"
+                        + " commit %s, but its term starts at index %s",
                 raft.commitIndex(),
                 raft.termStartIndex());
         require(

@@ -19,7 +19,7 @@ public final class LostQuorum {
     private LostQuorum() {}
 
     /**
-     * Returns the latest members in a stopped node's log, committed or not.
+     * Returns the latest configuration in a stopped node's log, committed or not.
      *
      * @param initial the members that the cluster began with
      */

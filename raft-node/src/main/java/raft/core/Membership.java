@@ -49,7 +49,7 @@ final class Membership {
     /**
      * Notes a configuration entry that was appended to the log. It applies from now on.
      *
-     * @throws IllegalStateException if the entry breaks a rule
+     * @throws IllegalStateException if {@link #brokenRule} rejects the entry
      */
     void appended(Entry entry) {
         String broken = brokenRule(latest(), entry);
@@ -109,7 +109,7 @@ final class Membership {
         voters = latest().voters();
     }
 
-    /** Drops the configurations before the newest committed one, which are never needed again. */
+    /** Drops the configurations that are older than the newest committed one. */
     void committed(long commitIndex) {
         while (placed.size() > 1 && second().index <= commitIndex) {
             placed.removeFirst();
@@ -140,7 +140,7 @@ final class Membership {
     }
 
     /**
-     * Returns the newest configuration that is known to be committed, as of the last {@link
+     * Returns the newest configuration that is known to be committed, as of the last call to {@link
      * #committed(long)}.
      */
     Configuration committed() {
@@ -193,7 +193,7 @@ final class Membership {
     }
 
     /**
-     * Returns the configuration after {@code change}, to which there must be no {@link #objection}.
+     * Returns the configuration after {@code change}. Check {@link #objection} first.
      *
      * @param index log index of the entry that will contain the new configuration
      */

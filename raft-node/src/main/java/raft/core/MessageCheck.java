@@ -111,8 +111,7 @@ final class MessageCheck {
             broken = ofEntry(index, term, append.term());
         }
         // If the logs do not match at prevLogIndex, nothing is appended. Then this node does not
-        // know
-        // which configuration precedes the entries, so it cannot check membership changes.
+        // know which configuration precedes the entries, so it cannot check membership changes.
         boolean meets = index < log.baseIndex() || log.matches(index, term);
         long firstNewIndex = 0;
         Configuration members = null;
@@ -187,7 +186,7 @@ final class MessageCheck {
     private @Nullable String ofMatch(long term, long matchIndex) {
         return matchIndex <= log.lastIndex() || !leads(term)
                 ? null
-                : "match index is in the leader's log (§5.3): acknowledged index "
+                : "match index is in the leader's log (§5.3): a follower acknowledged index "
                         + matchIndex
                         + ", but this leader's log ends at "
                         + log.lastIndex();

@@ -93,7 +93,7 @@ final class Progress {
         matchIndex = Math.max(matchIndex, acceptedIndex);
         Snapshot pinned = snapshot;
         if (pinned != null && matchIndex < pinned.index()) {
-            // This answers entries that were sent earlier. The follower still needs the snapshot.
+            // The reply is for entries sent earlier. The follower still needs the snapshot.
             return;
         }
         nextIndex = Math.max(nextIndex, matchIndex + 1);
@@ -124,9 +124,9 @@ final class Progress {
     /**
      * Returns whether this follower needs a snapshot instead of log entries.
      *
-     * <p>The leader never sends entries from before the follower joined. They may contain an old
-     * configuration in which a node that has since lost its disk is still a voter. That node has
-     * forgotten its votes, so it might vote twice in one term.
+     * <p>The leader never sends entries from before the follower joined. An old configuration among
+     * them may list a voter that has since lost its disk. That node has forgotten its votes, so it
+     * might vote twice in one term.
      *
      * @param baseIndex last index that was compacted
      */

@@ -22,8 +22,8 @@ import java.util.Map;
  * <ul>
  *   <li>leader election (§5.2) with pre-vote (thesis §9.6). Nodes refuse to vote while a leader is
  *       alive (thesis §4.2.3), and a leader without a quorum steps down (CheckQuorum, thesis §6.2).
- *   <li>log replication (§5.3) that skips whole terms to find where logs match, with several
- *       messages in flight (thesis §10.2.1).
+ *   <li>log replication (§5.3) with pipelining (thesis §10.2.1). To find where two logs match, the
+ *       leader goes back a whole term at a time.
  *   <li>the commit rule of §5.4.2, with a no-op at the start of each term (§8).
  *   <li>linearizable reads on the leader and on followers, confirmed by a heartbeat round (thesis
  *       §6.4). The leader can also use a lease (thesis §6.4.1).
@@ -34,8 +34,8 @@ import java.util.Map;
  * <p>A step first handles all its events, which may change the state and collect disk writes. Then,
  * once per step, a leader advances the commit index, sends entries and starts a heartbeat round for
  * waiting reads. After that the step emits the writes, sends the votes and acknowledgements whose
- * data is durable, applies committed entries and serves reads. So passing many events to one step
- * gives group commit and batches entries.
+ * data is durable, applies committed entries and serves reads. So the events of one step share disk
+ * writes (group commit) and AppendEntries messages.
  *
  * <p>This class owns that order, the check of each message's term (§5.1) and the dispatch of
  * events. The other rules are in separate classes: {@link Transitions} and {@link Elections} (§5.2,
@@ -210,8 +210,8 @@ public final class Raft {
             state.emit(new Effect.Disconnect(from, brokenRule));
             return;
         }
-        // Accept messages from nodes that are not members here. The entry that added the leader or
-        // candidate may not have arrived yet (thesis §4.2.2).
+        // The sender need not be a known member: the entry that added it may not have arrived yet
+        // (thesis §4.2.2).
         if (elections.isDisruptive(message)) {
             elections.countDisruptive();
             if (message instanceof Message.PreVoteRequest request) {

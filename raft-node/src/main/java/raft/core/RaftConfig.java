@@ -6,7 +6,7 @@ import java.util.List;
  * Settings of the algorithm.
  *
  * @param self this node
- * @param initial the members that the cluster began with, the same on all of them; {@link
+ * @param initial the members that the cluster began with, the same on each of these members; {@link
  *     Configuration#NONE} for a node that is added later. Ignored once the log or a snapshot holds
  *     a configuration
  * @param electionTimeoutNanos minimum time without a leader before an election starts; each wait is

@@ -47,7 +47,7 @@ final class RaftLog {
     void truncate(long fromIndex, long commitIndex) {
         if (fromIndex <= commitIndex) {
             throw new IllegalStateException(
-                    "what is committed stays (§5.3): asked to truncate from index "
+                    "committed entries must stay (§5.3): asked to truncate from index "
                             + fromIndex
                             + ", but index "
                             + commitIndex
@@ -183,8 +183,8 @@ final class RaftLog {
     }
 
     /**
-     * Returns the index to compact to, so that at most {@code keptBytes} of the entries up to
-     * {@code index} stay in the log.
+     * Goes back from {@code index} over as many entries as fit into {@code keptBytes}. Returns the
+     * index just before those entries, so compacting to that index keeps them.
      */
     long indexBehind(long index, long keptBytes) {
         long at = index;

@@ -154,8 +154,9 @@ final class Reconfiguration {
 
     /**
      * Tells a node that it was removed. A leader stops replicating to removed nodes, so most of
-     * them miss their removal and keep asking for votes. The leader answers such a request with the
-     * entries up to the removal. Then the node stops asking and can report that it was removed.
+     * them do not learn of their removal and keep asking for votes. The leader answers such a
+     * request with the entries up to the removal. Then the node stops asking and can report that it
+     * was removed.
      */
     void tellRemoved(NodeId from, Message.PreVoteRequest request) {
         long known = request.lastLogIndex();

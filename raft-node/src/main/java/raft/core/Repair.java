@@ -27,7 +27,7 @@ final class Repair {
         return target != null;
     }
 
-    /** How far the log must reach again; null if nothing is missing. */
+    /** The position that the log must reach; null if nothing is missing. */
     @Nullable LogEnd target() {
         return target;
     }

@@ -6,9 +6,8 @@ import raft.base.Refusal;
 import java.util.List;
 
 /**
- * Log replication on the leader (§5.3, §5.4.2). It finds where each follower's log matches, sends
- * the missing entries with several messages in flight (thesis §10.2.1), and commits what a majority
- * holds.
+ * Log replication on the leader (§5.3, §5.4.2). The leader finds out which entries each follower
+ * lacks, sends them in pipelined messages (thesis §10.2.1), and commits what a majority holds.
  */
 final class Replication {
     private final State state;

@@ -140,8 +140,8 @@ abstract sealed class Role {
     }
 
     /**
-     * Commit index and newest heartbeat round when a read arrived. Reads share this object as long
-     * as neither changes.
+     * Commit index and newest heartbeat round when a read arrived. Reads with the same two values
+     * share this object.
      */
     record Arrival(long commitIndex, long round) {}
 
@@ -159,7 +159,7 @@ abstract sealed class Role {
     /**
      * A leadership transfer in progress (thesis §3.10).
      *
-     * @param named whether the request named the target; otherwise any other node will do
+     * @param named whether the request named the target; if not, any new leader counts as success
      * @param asked whether the target has been told to start an election
      */
     record Transfer(

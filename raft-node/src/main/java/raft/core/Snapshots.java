@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * This node's snapshots (§7): those on its disk, the one being taken and the one being received.
- * {@link Compaction} decides what to do with them.
+ * This node's snapshots (Raft paper §7): those on its disk, the one being taken and the one being
+ * received. {@link Compaction} decides what to do with them.
  */
 final class Snapshots {
     /** Snapshots on the disk, by index. */
@@ -128,8 +128,8 @@ final class Snapshots {
     }
 
     /**
-     * Returns whether a snapshot is being taken, or the applied entries are large enough to trigger
-     * one.
+     * Returns whether a snapshot is being taken, or enough bytes have been applied to trigger the
+     * next one.
      */
     boolean isOverdue(long snapshotLogBytes) {
         return isCapturing() || appliedBytes >= snapshotLogBytes;
@@ -158,9 +158,7 @@ final class Snapshots {
         return answered;
     }
 
-    /**
-     * Removes and returns the waiting requests, because the newest snapshot already answers them.
-     */
+    /** Removes and returns the requests that wait for the next snapshot. */
     List<Long> takeRequests() {
         List<Long> all = requests;
         requests = new ArrayList<>();

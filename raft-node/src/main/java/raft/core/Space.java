@@ -8,10 +8,10 @@ import raft.base.Bytes;
  * Decides whether there is room for more data: on this node's disk, on the disks of a majority, in
  * the state machine, and in the in-memory log.
  *
- * <p>If a disk or the state machine is full, only commands that need room are refused. The space
- * that is left on a full disk is reserved for terms, votes, deletes and membership changes. So a
- * full cluster keeps its leader, serves reads and can free space: after deletes, a node takes a
- * snapshot and removes old log segments.
+ * <p>If a disk or the state machine is full, only commands that need room are refused. A disk that
+ * counts as full still has a reserve for terms, votes, deletes and membership changes. So a full
+ * cluster keeps its leader, serves reads and can free space: after deletes, a node takes a snapshot
+ * and removes old log segments.
  */
 final class Space {
     /**

@@ -129,7 +129,7 @@ final class State {
 
     /**
      * When this node last heard from a leader. A new term does not reset this time, because the old
-     * leader may still serve reads under its lease. A restarted node has forgotten the time and
+     * leader may still serve reads under its lease. A restarted node has lost this value and
      * assumes that it heard from a leader at the moment of the restart.
      */
     long leaderHeardNanos() {
@@ -250,9 +250,8 @@ final class State {
     }
 
     /**
-     * Returns the replication state of {@code peer}, or null if there is none. A node that stepped
-     * down still receives answers to what it sent as leader, and a leader still receives answers
-     * from members that it removed.
+     * Returns the replication state of {@code peer}, or null. An answer can still arrive after this
+     * node has stepped down or has removed the peer. Then the result is null.
      */
     @Nullable Progress progressOf(NodeId peer) {
         return role instanceof Role.Leader leader ? leader.progress.get(peer) : null;

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A copy of the whole state at one log index. The thread that owns the store creates it quickly,
- * and any other thread can encode it.
+ * A copy of a {@link KeyValueStore} at one log index. The thread that owns the store creates the
+ * copy quickly, and any other thread can encode it.
  *
  * <p>The encoding has this layout. Integers are big-endian.
  *

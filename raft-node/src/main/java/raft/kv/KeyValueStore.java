@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * sessions (Ongaro's thesis, §6.3).
  *
  * <p>The state, the answers and {@link #stateHash} depend only on the sequence of applied commands.
- * {@link #apply} never throws because of a command's content, since every node must get past a
+ * {@link #apply} never throws because of a command's content, since every node must handle a
  * committed entry in the same way. In a session, a write runs at most once. Not thread-safe: owned
  * by the thread that applies entries.
  */

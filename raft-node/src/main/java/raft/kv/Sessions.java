@@ -17,8 +17,7 @@ import java.util.function.Supplier;
  * twice runs only once (thesis §6.3).
  *
  * <p>If there are too many sessions, or their answers take too much memory, the least recently used
- * session is evicted. Log order decides which session that is, so all nodes evict the same one. The
- * session of the entry being applied is the most recent and is never evicted.
+ * session is evicted. Log order decides which session that is, so all nodes evict the same one.
  *
  * <p>Thesis §6.3 also suggests expiring sessions by a time that the leader puts into each entry.
  * This class does not, because a leader whose clock is ahead could then expire all sessions.

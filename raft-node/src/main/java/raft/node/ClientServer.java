@@ -48,7 +48,7 @@ import javax.net.ssl.SSLException;
  *
  * <p>Large requests and answers that are partly transferred share a limited amount of memory. If
  * there is none left, a client waits for it, and clients that hold memory without making progress
- * are closed. This limit does not apply to small requests and answers.
+ * are closed. Clients with only small requests and answers do not wait.
  */
 final class ClientServer implements Closeable {
     static final int OUTSTANDING_PER_CONNECTION_MAX = 1024;
@@ -149,7 +149,7 @@ final class ClientServer implements Closeable {
         private final Wire wire;
         private final FrameBuffer frames = new FrameBuffer();
 
-        /** Answers that are not encoded yet. They share their values with the store. */
+        /** Answers that are not encoded yet. */
         private final ArrayDeque<Answer> answers = new ArrayDeque<>();
 
         private final ArrayDeque<ByteBuffer> unsent = new ArrayDeque<>();
@@ -170,8 +170,8 @@ final class ClientServer implements Closeable {
         private int outstandingCount;
 
         /**
-         * When bytes were last received. {@link #movedNanos} is the same for bytes in either
-         * direction.
+         * When bytes were last received. {@link #movedNanos} is when bytes were last received or
+         * sent.
          */
         private long heardNanos;
 
@@ -356,9 +356,8 @@ final class ClientServer implements Closeable {
         } catch (IOException e) {
             log.warn("cannot accept a client: " + e);
             if (!closeIdlest(null)) {
-                // Accept no clients until sweep() runs again, within about a second. Otherwise the
-                // selector would retry at
-                // once and forever, for example if there are no file descriptors left.
+                // The error may last, for example if no file descriptors are left. To avoid a busy
+                // loop, accept no clients until the next sweep().
                 acceptKey.interestOps(0);
             }
         }

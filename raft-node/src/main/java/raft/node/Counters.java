@@ -5,7 +5,7 @@ import raft.node.Status.Count;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Event counters since the node's start. The thread that sees an event counts it. */
+/** Event counters since the node's start. Several threads update them. */
 final class Counters {
     final AtomicLong electionsStarted = new AtomicLong();
     final AtomicLong electionsWon = new AtomicLong();

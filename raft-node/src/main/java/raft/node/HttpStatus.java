@@ -27,7 +27,7 @@ import javax.net.ssl.SSLParameters;
  * GET /status                    the node's status as one JSON object
  * GET /metrics                   metrics for Prometheus
  * GET /health                    200 while the event loop answers, otherwise 503
- * GET /log?from=I&amp;count=N        entries from index I on
+ * GET /log?from=I&amp;count=N        up to N log entries, starting at index I
  * GET /trace?after=N&amp;count=M      up to M lines of the {@link Trace} after line N
  * </pre>
  */

@@ -107,8 +107,16 @@ final class Metrics {
                 "match_index",
                 "Last entry the peer is known to have.",
                 Progress::matchIndex);
-        progress(status, "inflight", "Messages not acknowledged.", Progress::inflight);
-        progress(status, "inflight_bytes", "Bytes not acknowledged.", Progress::inflightBytes);
+        progress(
+                status,
+                "inflight",
+                "Messages that the peer has not acknowledged.",
+                Progress::inflight);
+        progress(
+                status,
+                "inflight_bytes",
+                "Bytes that the peer has not acknowledged.",
+                Progress::inflightBytes);
         Status.Snapshot snapshot = status.snapshot();
         value(
                 "raft_snapshot_index",

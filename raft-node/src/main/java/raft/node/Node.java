@@ -71,9 +71,10 @@ public final class Node implements Closeable {
     private static final long SNAPSHOT_LOG_BYTES_MAX = 64 << 20;
 
     /**
-     * Each {@code HEAP_SHARE} is a divisor: the store may use 1/4 of the heap. This leaves room for
-     * a second store, which exists while a snapshot from the leader is loaded. It also leaves room
-     * for the log, which may grow to four times the size that triggers a snapshot.
+     * Each {@code HEAP_SHARE} is a divisor. Here, 4 means that the store may use 1/4 of the heap.
+     * This leaves room for a second store, which exists while a snapshot from the leader is loaded.
+     * It also leaves room for the log in memory, which may grow to four times the size that
+     * triggers a snapshot.
      */
     private static final int STORE_HEAP_SHARE = 4;
 
@@ -149,7 +150,7 @@ public final class Node implements Closeable {
         Certificates forClients = tls != null && tls.clients() ? certificates : null;
         if (forPeers != null && !forPeers.isForAnyNode()) {
             log.warn(
-                    "this node's certificate does not name "
+                    "this node's certificate lacks the DNS name "
                             + Certificates.ANY_NODE
                             + ", so other nodes will refuse connections from this node until they"
                             + " know that it is a member");

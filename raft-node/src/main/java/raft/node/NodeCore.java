@@ -40,8 +40,8 @@ import java.util.concurrent.TimeUnit;
  * class in production, and the simulator runs the same code in virtual time.
  *
  * <p>Because a turn takes everything at once, batches grow with the load. The writes of a turn
- * share one fsync, its entries go to each follower together, and its answers wake the client thread
- * only once.
+ * share one fsync, its entries go to each follower together, and its answers wake the thread of
+ * {@link ClientServer} only once.
  */
 public final class NodeCore {
     private static final int TRANSITION_COUNT_MAX = 100;
@@ -110,7 +110,7 @@ public final class NodeCore {
 
         void deleteSnapshot(long index);
 
-        /** The latest configuration changed. It may still be undone. */
+        /** The latest configuration changed. It may not be committed yet. */
         void configured(Configuration members);
 
         /** The newest committed configuration changed. */
@@ -263,13 +263,13 @@ public final class NodeCore {
         LogEnd target = raft.repairTarget();
         if (target != null && repairTarget == null) {
             log.warn(
-                    "entries are missing that this node had acknowledged: its log ends at index "
+                    "this node has lost acknowledged entries: its log ends at index "
                             + raft.lastIndex()
                             + ", term "
                             + raft.lastTerm()
                             + ", but had reached "
                             + target
-                            + "; it does not vote until a leader has sent the entries again");
+                            + "; the node does not vote until a leader resends the entries");
         } else if (target == null && repairTarget != null) {
             log.info("repaired: the log reaches " + repairTarget + " again; this node votes again");
         }

@@ -46,7 +46,7 @@ import javax.net.ssl.SSLException;
  * <p>If the network drops all packets, the connection still looks alive, and TCP waits longer and
  * longer before it tries again. So the peer must answer pings over the same connection. On a slow
  * network, a ping may be stuck behind a large message, so the peer also reports that it is still
- * receiving. If it sends nothing for {@link #SILENCE_MILLIS_MAX}, the link reconnects.
+ * receiving. If the peer sends nothing for {@link #SILENCE_MILLIS_MAX}, the link reconnects.
  */
 final class PeerLink implements Peers.Link {
     static final int SILENCE_MILLIS_MAX = 1000;
@@ -206,8 +206,7 @@ final class PeerLink implements Peers.Link {
                 } finally {
                     long lastedMillis = (clock.nanoTime() - connectedNanos) / 1_000_000;
                     // If the connection did not last long, keep increasing the backoff: the peer
-                    // may be closing
-                    // each new connection immediately.
+                    // may be closing each new connection immediately.
                     backoffMillis =
                             lastedMillis < SILENCE_MILLIS_MAX ? backoffMillis : BACKOFF_MILLIS_MIN;
                 }
@@ -389,8 +388,8 @@ final class PeerLink implements Peers.Link {
     }
 
     /**
-     * Reads the peer's answers to pings. Closes the connection if they stop coming. This also frees
-     * the sending thread from a write that would block forever.
+     * Reads the peer's answers to pings. Closes the connection if the peer goes silent. This also
+     * frees the sending thread from a write that would block forever.
      */
     private void listenForPongs(PeerWire connection, FrameBuffer in) {
         try {

@@ -50,8 +50,8 @@ final class PeerServer {
     private static final int SILENCE_MILLIS_MAX = 4 * PeerLink.SILENCE_MILLIS_MAX;
 
     /**
-     * If data arrives for this long without a ping, this node tells the peer that it is still
-     * receiving. The ping may be stuck behind a large frame.
+     * If data arrives for this long without a ping, this node tells the peer that data is still
+     * arriving. The ping may be stuck behind a large frame.
      */
     private static final long RECEIVING_NANOS = 2 * PeerLink.PING_MILLIS * 1_000_000L;
 
@@ -264,8 +264,8 @@ final class PeerServer {
         do {
             // A peer that returns with a new data directory has lost its data, so its votes and
             // acknowledgements are rejected (see PeerIdentities). Messages that it sends as leader
-            // are still accepted, because the majority that elected it accepted the new directory.
-            // This node may not know yet that the peer was removed and added again.
+            // are still accepted: the peer may have been removed and added again, and this node
+            // may not know that yet.
             boolean promises = false;
             Frame frame;
             while ((frame = in.next(Frame.BODY_BYTES_MAX)) != null) {
@@ -280,7 +280,7 @@ final class PeerServer {
                 }
             }
             if (!batch.isEmpty()) {
-                // Call objection for every batch, even one with only a leader's messages. The
+                // Call peers.objection for every batch, even one with only a leader's messages. The
                 // method also records the peer's directory, and its answer can change when the
                 // membership changes.
                 String objection = peers.objection(theirs);

@@ -113,9 +113,9 @@ public final class Peers<L extends Peers.Link> {
     }
 
     /**
-     * Sets the newest committed members. They keep their links even if the latest configuration
-     * removes them, because a leader that removes itself needs answers until its removal is
-     * committed.
+     * Sets the members of the last committed configuration. They keep their links even if the
+     * latest configuration removes them, because a leader that removes itself needs answers until
+     * its removal is committed.
      */
     public synchronized void committed(Configuration members) {
         committed = members;
@@ -193,11 +193,12 @@ public final class Peers<L extends Peers.Link> {
      * Returns why the other node's votes and acknowledgements must be rejected, or null if they
      * count. Remembers the data directory of a new node.
      *
-     * <p>If this node is a voter, it rejects a member that returns with a different data directory;
-     * see {@link PeerIdentities}. Otherwise this node accepts every data directory, because it
-     * counts no votes or acknowledgements. It may also have missed that the leader was removed and
-     * added again with a new directory. If this node rejected that leader, it could never join the
-     * cluster. A leader that removes itself counts as a voter until its removal is committed.
+     * <p>A voter rejects a member that returns with a different data directory; see {@link
+     * PeerIdentities}. This node counts as a voter until its removal is committed.
+     *
+     * <p>A non-voter accepts every data directory, because it counts no votes or acknowledgements.
+     * Also, a non-voter may not know that the leader was removed and added again with a new
+     * directory. If the non-voter rejected that leader, it could never join the cluster.
      */
     public @Nullable String objection(Hello theirs) throws IOException {
         boolean votes;

@@ -18,10 +18,10 @@ enum Setting {
     PEER_LISTEN("HOST:PORT", "where other nodes connect", "this node's address in --members"),
     CLIENT_LISTEN("HOST:PORT", "where clients connect", ""),
     HTTP_LISTEN("HOST:PORT", "where to serve /status, /metrics, /health, /log and /trace", "none"),
-    DATA_DIR("FOLDER", "folder for the log and snapshots, used by one process only", ""),
+    DATA_DIR("FOLDER", "folder for the log and snapshots; nodes must not share it", ""),
     ELECTION_TIMEOUT_MS(
             "N",
-            "minimum time without a leader before an election; at least three heartbeats",
+            "minimum time without a leader before an election; at least 3 x --heartbeat-ms",
             "" + NodeConfig.ELECTION_TIMEOUT_MILLIS_DEFAULT),
     HEARTBEAT_MS(
             "N",

@@ -115,7 +115,7 @@ public record Status(
      */
     public record Queues(int events, int requests, int writes) {}
 
-    /** A counter that is split by reason. */
+    /** Counts of one kind of event, such as a refused vote, with one count for each reason. */
     public record ByReason(String name, String help, List<Count> counts) {
         public ByReason {
             counts = List.copyOf(counts);

@@ -53,7 +53,7 @@ final class StorageThread implements Runnable {
     }
 
     /**
-     * Ends the thread.
+     * Tells the thread to end.
      *
      * @param discard whether to drop the waiting writes instead of writing them
      */

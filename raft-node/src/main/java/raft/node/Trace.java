@@ -31,8 +31,8 @@ import java.util.function.Consumer;
  * {"n":13,…,"event":"snapshot","term":4,"what":"take","index":1000}      or "install"
  * </pre>
  *
- * <p>A "term" or "vote" line is recorded only after the value is on the disk. So the node never
- * forgets that value, even if it is killed.
+ * <p>A "term" or "vote" line is recorded only after the value is on the disk. So a crash cannot
+ * undo the change.
  *
  * <p>Only the event loop adds lines. Any thread may read them.
  */
@@ -84,7 +84,7 @@ final class Trace implements NodeCore.Observer {
         this.log = log;
     }
 
-    /** Records what has changed since the last step. */
+    /** Records changes of the term, the vote and the commit index. */
     @Override
     public void stepEnded(Raft raft, long nowNanos, List<Event> events) {
         if (raft.isHardStateDurable()) {

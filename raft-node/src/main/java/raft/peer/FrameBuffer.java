@@ -22,8 +22,8 @@ public final class FrameBuffer {
 
     /**
      * Returns the buffer for the next bytes. Read into it, then call {@link #next} until it returns
-     * null. The buffer is backed by an array and always has room. The last returned frame becomes
-     * invalid.
+     * null. The buffer is backed by an array and always has room. This call invalidates all earlier
+     * frames.
      */
     public ByteBuffer space() {
         int pendingBytes = data.position() - start;

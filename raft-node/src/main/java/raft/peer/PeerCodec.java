@@ -18,10 +18,10 @@ import java.util.List;
  * protocol.
  *
  * <p>A message's fields are written in the order in which its record declares them. A long takes 8
- * bytes, and a boolean is one byte, 0 or 1. A text is a two-byte length followed by UTF-8. Entries
- * are a four-byte count, then for each entry its index, term, one byte for its kind, a four-byte
- * length and the payload. A body with bytes left over is refused. Whether a message makes sense is
- * for the algorithm to check.
+ * bytes, and a boolean is one byte, 0 or 1. A text is a two-byte length followed by UTF-8. A list
+ * of entries is a four-byte count, then for each entry its index, term, one byte for its kind, a
+ * four-byte length and the payload. A body with bytes left over is refused. {@code raft.core}
+ * checks a message against Raft's rules.
  */
 public final class PeerCodec {
     private static final int HELLO = 1;
@@ -58,7 +58,7 @@ public final class PeerCodec {
     private static final int READ_INDEX_REPLY = 29;
     private static final int REPAIR_NEEDED = 31;
 
-    /** A {@link #HEARTBEAT_REPLY} of a node whose disk is full. */
+    /** A {@link #HEARTBEAT_REPLY} with {@code diskFull} set. That field is not in the body. */
     private static final int HEARTBEAT_REPLY_DISK_FULL = 30;
 
     private static final int FIXED_BYTES_MAX = 64;

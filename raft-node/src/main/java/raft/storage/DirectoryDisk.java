@@ -18,7 +18,7 @@ import java.util.List;
  * <p>Never interrupt a thread that writes here: Java then closes the file.
  */
 public final class DirectoryDisk implements Disk {
-    /** The system's message for ENOSPC. Java reports a full disk only in this way. */
+    /** The system's message for ENOSPC. Java has no exception type for a full disk. */
     private static final String NO_SPACE = wordsForNoSpace();
 
     private final Path folder;

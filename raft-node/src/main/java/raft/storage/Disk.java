@@ -9,9 +9,9 @@ import java.util.List;
  * One directory of files, with exactly the guarantees that {@link Wal} relies on. {@link
  * DirectoryDisk} is the real one; tests and simulations use disks with faults.
  *
- * <p>Names are plain file names without a folder. Nothing is durable before the matching sync. If
- * the disk is full, a call throws {@link DiskFullException} and may be repeated. After any other
- * exception, nothing more may be written to the disk.
+ * <p>Names are plain file names without a folder. Nothing is durable before the matching sync. A
+ * call that throws {@link DiskFullException} may be repeated. After any other exception, nothing
+ * more may be written to the disk.
  */
 public interface Disk {
     /** Names of all files, in ascending order. */

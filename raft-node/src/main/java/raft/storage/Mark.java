@@ -146,8 +146,8 @@ final class Mark implements Closeable {
     }
 
     /**
-     * Records what the log has just made durable. If the term or the vote is new, it is durable in
-     * the mark too when this returns.
+     * Records what the log has just made durable. Syncs the mark at once if the term or the vote
+     * has changed.
      */
     void logIsDurable(HardState hardState, LogEnd end) throws IOException {
         boolean decided = !hardState.equals(promised.hardState);

@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
- * The write-ahead log: hard state, entries and truncations in one append-only stream. So one fsync
- * covers a term, a vote and entries in the order in which they were decided.
+ * The write-ahead log: hard state, entries and truncations in one append-only stream. So they keep
+ * their order, and one fsync covers them all.
  *
  * <p>{@link #append} collects a batch, {@link #sync} makes it durable with one write and one fsync.
  * After a {@link DiskFailedException}, the owner must halt the process and must not retry. After a
@@ -39,7 +39,7 @@ import java.util.function.LongSupplier;
  * does not need them, because each segment's header summarises all earlier records.
  *
  * <p>Used by one thread, which must never be interrupted. Only {@link #prepareSpare} and {@link
- * #syncMark} may be called by another one. See {@link WalFormat} for the layout and {@link
+ * #syncMark} may be called by another thread. See {@link WalFormat} for the layout and {@link
  * WalRecovery} for the recovery at start.
  */
 public final class Wal implements Closeable {
@@ -75,8 +75,8 @@ public final class Wal implements Closeable {
     private int batchRecordCount;
 
     /**
-     * Whether the batch has its checksums for the current segment. It may already be partly written
-     * there.
+     * Whether the batch's checksums were computed for the current segment. If so, part of the batch
+     * may already be in that segment.
      */
     private boolean batchSealed;
 

@@ -14,13 +14,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * The layout of segments and records, without any file access. All numbers are big-endian.
+ * The layout of the log's files (segments) and their numbered records. Does no I/O. The tables give
+ * the offset, type and meaning of each field. All numbers are big-endian.
  *
  * <pre>
  * segment header, 192 bytes         record, padded with zeros to a multiple of 8
- *   0 magic "RAFTWAL\0"               0 int  CRC32C of the segment's salt plus all the rest
+ *   0 magic "RAFTWAL\0"               0 int  CRC32C of the segment's salt and all other bytes
  *   8 int  format version             4 int  payload bytes, without padding
- *  12 int  CRC32C of all the rest     8 byte type: 1 hard state, 2 entry, 3 truncation, 4 start
+ *  12 int  CRC32C of all other bytes  8 byte type: 1 hard state, 2 entry, 3 truncation, 4 start
  *  16 long first sequence number      9 byte kind of entry; in a start record, 1 if later entries stay
  *  24 long salt                      12 int  how many records of the same batch come before
  *  32 long size of the file          16 long sequence number

@@ -19,11 +19,11 @@ import java.util.List;
  * Reads the segments of a log in order and decides what survived. Does no I/O.
  *
  * <p>The log ends before the first unreadable record. If that record is in the last segment and no
- * valid record follows, a crash may have interrupted its write. In that case only the {@link Mark},
- * a file that says how far the log was durable, can reveal that durable data was lost. If a crash
- * cannot explain the unreadable record, durable bytes are damaged ({@link #damage}). The records
- * after the damage cannot be replayed. They are only searched for votes and acknowledgements
- * ({@link #promised}), because other nodes may rely on those.
+ * valid record follows, a crash may have interrupted its write. But damage to durable data can look
+ * the same. Only the {@link Mark}, a file that says how far the log was durable, can reveal such
+ * damage. If a crash cannot explain the unreadable record, durable bytes are damaged ({@link
+ * #damage}). The records after the damage cannot be replayed. They are only searched for votes and
+ * acknowledgements ({@link #promised}), because other nodes may rely on those.
  *
  * <p>A crash can also explain an unreadable record that valid records follow, if they belong to the
  * same batch. The records of a batch are written together, and their sectors reach the disk in any
@@ -438,7 +438,7 @@ final class WalRecovery {
         long index = start.index();
         if (index < baseIndex || (start.keepsSuffix() && index > lastIndex())) {
             throw new IllegalArgumentException(
-                    "start record after index "
+                    "the new start of the log is after index "
                             + index
                             + ", but the log goes from "
                             + (baseIndex + 1)
@@ -452,7 +452,7 @@ final class WalRecovery {
             Entry last = entries.get((int) (index - heldFrom - 1));
             if (last.term() != start.term()) {
                 throw new IllegalArgumentException(
-                        "start record after entry "
+                        "the new start of the log is after entry "
                                 + index
                                 + " of term "
                                 + start.term()
@@ -466,11 +466,11 @@ final class WalRecovery {
         baseTerm = start.term();
     }
 
-    /** Returns normally if a crash explains the bytes from {@code bad} on. */
+    /** Throws unless a crash explains the unreadable record at offset {@code bad}. */
     private void checkTornByCrash(ByteBuffer bytes, int bad, long salt, boolean last)
             throws CorruptLogException {
         if (!last) {
-            throw corrupt(bad, "damaged, but a later segment exists");
+            throw corrupt(bad, "damaged, and not by a crash: a later segment exists");
         }
         for (int at = bad + 8; at <= bytes.limit() - WalFormat.RECORD_HEADER_BYTES; ) {
             int sizeBytes = WalFormat.validRecordBytes(bytes, at, salt);
@@ -482,7 +482,7 @@ final class WalRecovery {
                     || !neverWritten(bytes, bad, at)) {
                 throw corrupt(
                         bad,
-                        "damaged, but valid record "
+                        "damaged, and not by a crash: valid record "
                                 + WalFormat.sequence(bytes, at)
                                 + " follows at offset "
                                 + at);
@@ -493,8 +493,8 @@ final class WalRecovery {
 
     /**
      * Returns whether a sector between {@code from} and the valid record at {@code to} was never
-     * written. Such a sector contains only zeros. In the first sector, the bytes before {@code
-     * from} are ignored. Written data never has so many zeros in a row, see {@link WalFormat}.
+     * written. Only such a sector contains nothing but zeros (see {@link WalFormat}). In the first
+     * sector, the bytes before {@code from} are ignored.
      */
     private static boolean neverWritten(ByteBuffer bytes, int from, int to) {
         int start = from;

@@ -164,17 +164,17 @@ class ClientCodecTest {
                 id + "0210" + session + "0000000000000002 0000000000000003",
                 7,
                 Refusal.INVALID,
-                "Expected 1 <= lowest open <= sequence, but got sequence 2 and lowest open 3.");
+                "The field 'lowest open' must be between 1 and the sequence number 2, not 3.");
         assertRefused(
                 id + "0210" + session + "ffffffffffffffff 0000000000000001",
                 7,
                 Refusal.INVALID,
-                "Expected 1 <= lowest open <= sequence, but got sequence -1 and lowest open 1.");
+                "The field 'lowest open' must be between 1 and the sequence number -1, not 1.");
         assertRefused(
                 id + "20 00 0000 0000 000003e9",
                 7,
                 Refusal.INVALID,
-                "Invalid request: a listing has 1 to 1000 keys, not 1001.");
+                "Invalid request: the limit must be 1 to 1000 keys, not 1001.");
         assertRefused(
                 id + "41 00 02 6e21",
                 7,

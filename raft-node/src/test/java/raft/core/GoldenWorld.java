@@ -112,7 +112,7 @@ final class GoldenWorld {
 
     /**
      * nodes n1 n2 n3 [learner=n4] [append-bytes=1] [snapshot-bytes=200] [chunk=10] [lease=10]:
-     * starts a cluster. {@code chunk} is the size of a snapshot chunk in bytes. {@code lease}
+     * starts a cluster. The three sizes in bytes set the {@link RaftConfig.Limits}. {@code lease}
      * enables leases that tolerate this clock drift, in percent.
      */
     private void nodes(List<String> args) {
@@ -144,8 +144,9 @@ final class GoldenWorld {
 
     /**
      * start n1 [term=8] [log=1,1,2] [waiting]: starts a node from its disk. {@code log} first
-     * replaces the log with entries of these terms. With {@code waiting}, the node knows no members
-     * until it is added to the cluster.
+     * replaces the log with entries of these terms. {@code term} is the current term, and needs
+     * {@code log}. With {@code waiting}, the node knows no members until it is added to the
+     * cluster.
      */
     private void start(List<String> args) {
         Peer peer = peers.computeIfAbsent(new NodeId(args.getFirst()), Peer::new);

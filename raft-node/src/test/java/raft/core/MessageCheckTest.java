@@ -14,7 +14,7 @@ import raft.core.Effect.RoleName;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A message that breaks a rule disconnects its sender and changes nothing. */
+/** If a message breaks a rule, the node ignores it and disconnects its sender. */
 final class MessageCheckTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");

@@ -330,7 +330,7 @@ final class MitLabTest {
                 for (int i = 0; i < 50; i++) {
                     one(cluster, "kept " + round + " " + i, 3);
                 }
-                // Fifty more reach only their leader and one follower, so they cannot commit.
+                // Fifty more reach only the new leader and one follower, so they cannot commit.
                 NodeId second = leader(cluster);
                 NodeId away = rest.stream().filter(id -> !id.equals(second)).findFirst().get();
                 cutOff(cluster, List.of(first, companion, away));
@@ -464,8 +464,8 @@ final class MitLabTest {
         }
 
         /**
-         * Leaders accept a command and crash before many nodes have it. If fewer than three nodes
-         * are up, a crashed one restarts.
+         * Each leader accepts a command and crashes soon afterwards. If fewer than three nodes are
+         * up, a crashed one restarts.
          */
         private void figure8(TestCluster cluster) {
             one(cluster, "first", 1);

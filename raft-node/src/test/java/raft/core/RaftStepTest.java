@@ -511,8 +511,7 @@ final class RaftStepTest {
             for (int i = 0; i < 100; i++) {
                 timeout(raft);
                 receive(raft, N2, new Message.HeartbeatReply(1, 1));
-                // The disk answers at every fourth heartbeat: after 400 ms, while the timeout is
-                // 500 ms.
+                // The disk answers every 400 ms (four heartbeats). The election timeout is 500 ms.
                 if (i < 50 && i % 4 == 0) {
                     synced(raft);
                     step(raft, new Event.Propose(i, Bytes.EMPTY));

@@ -113,7 +113,7 @@ final class SnapshotTransferTest {
             cluster.run(1);
         }
         Snapshot after = Objects.requireNonNull(raft(leader).snapshot());
-        assertThat(after.index()).as("a newer one was taken").isGreaterThan(before.index());
+        assertThat(after.index()).as("the snapshot is newer").isGreaterThan(before.index());
         assertThat(pieces).extracting(Message.InstallSnapshot::index).containsOnly(before.index());
         assertThat(pieces)
                 .extracting(Message.InstallSnapshot::offsetBytes)

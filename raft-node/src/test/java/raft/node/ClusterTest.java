@@ -131,7 +131,7 @@ final class ClusterTest {
         Status alone = cluster.status("n1");
         assertThat(alone.repairTarget()).isNotNull();
         assertThat(alone.json()).contains("\"repair\":{\"index\":");
-        assertThat(cluster.log()).contains("entries are missing that this node had acknowledged");
+        assertThat(cluster.log()).contains("this node has lost acknowledged entries");
         cluster.restart("n2");
         cluster.restart("n3");
         cluster.await("repair", () -> cluster.status("n1").repairTarget() == null);

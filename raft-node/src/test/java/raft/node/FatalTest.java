@@ -168,7 +168,7 @@ final class FatalTest {
         @Override
         public Status describe(
                 Raft raft, KeyValueStore store, int pending, List<Status.Change> changes) {
-            throw new IllegalStateException("not asked for");
+            throw new IllegalStateException("this test expects no status request");
         }
     }
 

@@ -146,8 +146,8 @@ final class HostileClientsTest {
     }
 
     /**
-     * Returns either random bytes or a hello followed by requests. The latter may be cut short and
-     * may have flipped bits.
+     * Returns either random bytes or valid traffic (a hello and requests). The traffic may be cut
+     * short and may have flipped bits.
      */
     private static byte[] bytes(SplittableRandom random) {
         if (random.nextInt(3) == 0) {

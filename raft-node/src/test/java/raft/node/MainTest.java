@@ -79,7 +79,7 @@ final class MainTest {
         assertThat(ended.output)
                 .contains(
                         "cannot start: wal-00000000000000000001.log, offset 192, record 1: damaged,"
-                                + " but valid record 2 follows at offset 240");
+                                + " and not by a crash: valid record 2 follows at offset 240");
     }
 
     @Test

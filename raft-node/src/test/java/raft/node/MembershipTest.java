@@ -130,8 +130,8 @@ final class MembershipTest {
 
     /**
      * While node A is down, node B is removed and added again with an empty disk. Then B becomes
-     * the leader. When A returns, it must follow B even though B's data directory is new. Only the
-     * leader can tell A that B was added again.
+     * the leader. When A returns, it must follow B even though B's data directory is new. A does
+     * not know yet that B was added again.
      */
     @Test
     void aNodeThatWasAwayFollowsALeaderThatWasReplacedMeanwhile() throws Exception {
@@ -168,8 +168,8 @@ final class MembershipTest {
     }
 
     /**
-     * A node that waits to be added does not learn that a member was replaced. So it must accept
-     * that member even though the member's data directory is new.
+     * While n4 waits to be added, a member is removed and added again with an empty disk. Nobody
+     * tells n4, so n4 must accept that member's new data directory.
      */
     @Test
     void aNodeThatWaitsIsAddedByALeaderThatWasReplacedMeanwhile() throws Exception {

@@ -96,8 +96,8 @@ final class PeerIdentitiesTest {
     }
 
     /**
-     * A node that catches up from a snapshot may miss the removal, and see only that the member was
-     * added again.
+     * A node that catches up from a snapshot may miss a member's removal, and see only that the
+     * member was added again.
      */
     @Test
     void aLaterAdditionIsEnoughToKnowOfTheRemoval() throws IOException {

@@ -118,8 +118,10 @@ final class PeerLinkTest {
         try (Peer peer = new Peer(listener.accept())) {
             peer.next();
             peer.send(PeerCodec.encode(PEER));
-            listener.setSoTimeout(PeerLink.SILENCE_MILLIS_MAX / 2);
-            for (int i = 0; i < 4; i++) {
+            // Report often, so that a busy machine does not stretch a pause into real silence.
+            int pauseMillis = 20;
+            listener.setSoTimeout(pauseMillis);
+            for (int i = 0; i < 2 * PeerLink.SILENCE_MILLIS_MAX / pauseMillis; i++) {
                 ByteBuffer receiving = ByteBuffer.allocate(Frame.HEADER_BYTES);
                 PeerCodec.encodeEmpty(PeerCodec.RECEIVING, receiving);
                 peer.send(receiving.flip());

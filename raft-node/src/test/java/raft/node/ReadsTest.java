@@ -16,7 +16,7 @@ import raft.client.Result;
 
 import java.nio.file.Path;
 
-/** Tests stale reads and lease reads. Only a stale read may return an old value. */
+/** Tests the consistency levels STALE and LEASE. Only a STALE read may return an old value. */
 final class ReadsTest {
     private static final int CALL_MILLIS = 30_000;
     private static final Bytes X = Bytes.ofText("x");

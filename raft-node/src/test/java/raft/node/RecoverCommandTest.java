@@ -86,7 +86,7 @@ final class RecoverCommandTest {
         assertThat(cluster.status("n1").keyCount()).isLessThanOrEqualTo(50);
         cluster.stop("n1");
 
-        // With the new cluster id and its old data, the node does not even start.
+        // If n1 gets the new cluster id but keeps its old data, it does not even start.
         cluster.tell("n1", "lab2", List.of("n3"));
         assertThatThrownBy(() -> cluster.restart("n1"))
                 .isInstanceOf(IOException.class)
@@ -261,7 +261,7 @@ final class RecoverCommandTest {
         }
     }
 
-    /** Makes a recovery of n3 fail after it wrote the new id and before it writes the log. */
+    /** Makes a recovery of n3 fail between writing the new cluster id and writing the log. */
     private void interruptRecovery(String... options) throws IOException {
         Path obstacle = Files.createDirectory(folder.resolve("n3").resolve(PeerIdentities.FILE));
         assertThat(recover("n3", options)).isEqualTo(255);

@@ -132,7 +132,7 @@ final class StatusFieldsTest {
     }
 
     /**
-     * Checks Prometheus' text format 0.0.4. The lines of a metric are together and follow its type.
+     * Checks Prometheus' text format 0.0.4. A metric's samples come together, after its TYPE line.
      * Names and escapes are valid. A histogram's buckets are cumulative, and its +Inf bucket equals
      * its count.
      */

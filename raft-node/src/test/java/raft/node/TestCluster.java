@@ -316,7 +316,7 @@ final class TestCluster implements AutoCloseable {
                 });
     }
 
-    /** Polls until the condition holds, because the nodes run in real time. */
+    /** Polls until the condition holds. Fails after 60 s, or if a node has a fatal error. */
     void await(String what, Condition condition) throws Exception {
         long deadline = System.nanoTime() + AWAIT_NANOS;
         while (!condition.holds()) {

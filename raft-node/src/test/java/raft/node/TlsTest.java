@@ -187,7 +187,7 @@ final class TlsTest {
         NodeConfig.Tls n2 = other.issue("n2", "n2", 1);
         cluster = TestCluster.start(folder, 2, id -> id.equals("n1") ? n1 : n2);
         cluster.await(
-                "both refuse",
+                "log line about the refusal",
                 () -> cluster.log().contains("is not signed by an authority in tls-ca"));
         assertThat(cluster.status("n1").leader()).isNull();
     }
@@ -210,7 +210,7 @@ final class TlsTest {
         }
     }
 
-    /** Clients and nodes share one authority, so a valid signature must not be enough here. */
+    /** Clients and nodes share one authority, so the peer port must also check the name. */
     @Test
     void aClientIsRefusedOnThePeerPort() throws Exception {
         cluster = TestCluster.start(folder, 1, id -> unchecked(id, id));
@@ -236,9 +236,8 @@ final class TlsTest {
     }
 
     private String peerRefusal(NodeConfig.Tls tls, String id) throws Exception {
-        // Load the certificates before connecting, because a node waits only a second for each part
-        // of a
-        // handshake.
+        // Loading certificates can be slow, so do it before connecting. A node waits only a second
+        // for each part of a handshake.
         Certificates certificates = Certificates.unchecked(tls);
         try (Socket raw = peerSocket()) {
             Handshake.Hello hello = new Handshake.Hello(2, "lab", new NodeId(id), 1, 5, "n:1");

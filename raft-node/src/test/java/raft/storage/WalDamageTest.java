@@ -305,8 +305,8 @@ final class WalDamageTest {
 
     /**
      * Checks that exactly these records are recovered. Even after a second start, the node must
-     * remember its term, its vote and the last acknowledged entry. Once the log is up-to-date
-     * again, the damaged files must be gone.
+     * remember its term, its vote and how far it had acknowledged the log. Once the log is
+     * up-to-date again, the damaged files must be gone.
      */
     private void assertIsRepaired(MemoryDisk damaged, List<LogWrite> kept) throws Exception {
         Recovered whole = meaning(records);

@@ -23,6 +23,6 @@ final class DevCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing, for example bench");
+        throw new ParameterException(spec.commandLine(), "a command is missing: verify or bench");
     }
 }

@@ -27,7 +27,7 @@ final class HelpVerb implements Callable<Integer> {
              status         one row per node          kill, stop NODE  SIGKILL, SIGTERM
              watch          live full-screen view     pause NODE       freeze the process
              log [NODE]     Raft logs side by side    start NODE       bring it back
-             trace          role, term, vote changes  clock, disk NODE break clock or disk
+             trace          role, term, vote changes  clock, disk      break clock or disk
              output NODE    what a node printed       inject KIND      any other fault
              members        show or change voters     faults           list active faults
              transfer NODE  move leadership           heal [FAULT]     heal all, or one

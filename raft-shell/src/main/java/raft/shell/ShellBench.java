@@ -21,8 +21,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * {@code ./raft dev bench shell}: measures how long the user waits for the first output of each
- * command. It also measures {@code status} while two of the five nodes are paused.
+ * {@code ./raft dev bench shell}: measures how long the user waits for the first output of common
+ * commands. It also measures {@code status} while two of the five nodes are paused.
  */
 @Command(
         name = "shell",

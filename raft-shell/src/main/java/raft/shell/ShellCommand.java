@@ -38,8 +38,8 @@ import java.util.List;
             "Examples:",
             "  ./raft shell",
             "  ./raft shell -c 'up sim; put x 1; kill leader; wait leader; get x'",
-            "  ./raft shell -f tour.raft --echo",
-            "  ./raft shell < tour.raft"
+            "  ./raft shell -f my-script.raft --echo",
+            "  ./raft shell < my-script.raft"
         })
 final class ShellCommand extends Verb {
     @Option(
@@ -65,7 +65,7 @@ final class ShellCommand extends Verb {
         Session session = session();
         session.setAnnounce(
                 line -> {
-                    if (!line.isEmpty() && isComplaint(line)) {
+                    if (Session.isProblem(line)) {
                         err().println(line);
                         err().flush();
                     }
@@ -95,14 +95,6 @@ final class ShellCommand extends Verb {
         public Iterator<String> iterator() {
             return in.lines().iterator();
         }
-    }
-
-    /**
-     * Returns whether an announcement of the session reports a problem. Scripts print no other
-     * announcements.
-     */
-    private static boolean isComplaint(String line) {
-        return line.contains("record") || line.contains("INVARIANT") || line.contains("failed");
     }
 
     private Engine engine() {

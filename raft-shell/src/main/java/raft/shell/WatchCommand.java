@@ -32,7 +32,7 @@ import java.util.List;
                         + " is running in Docker, or of a recorded simulated run.",
         footer = {
             "",
-            "Press ? for all keys and q to leave.",
+            "Press ? for help and q to leave.",
             "",
             "Examples:",
             "  ./raft watch              the only cluster that is running in Docker",
@@ -76,8 +76,8 @@ final class WatchCommand extends Verb {
             return watch(terminal, session());
         }
         String cluster = what == null ? onlyCluster() : runningCluster(what);
-        // Use a temporary session, so that 'attach' and 'load' replace neither the shell's cluster
-        // nor the latest run.
+        // Use a temporary session, so that 'attach' and 'load' do not replace the shell's cluster
+        // or change which run 'latest' means.
         Path folder = Files.createTempDirectory("raft-watch");
         try (Session own = new Session(folder, line -> {})) {
             own.setColour(session().isColour());

@@ -1,7 +1,7 @@
 /**
  * The lab's commands. The command line and the shell's prompt use the same definitions.
  *
- * <p>Must not depend on the Docker client library or on Raft's internals.
+ * <p>This package must not depend on the Docker client library or on the node's internals.
  */
 @NullMarked
 package raft.shell;

@@ -54,7 +54,7 @@ final class Browser implements AutoCloseable {
         Path chromium = program("chromium", "chromium-browser", "google-chrome");
         Path driver = program("chromedriver");
         if (chromium == null || driver == null) {
-            String words = "no Chromium with its driver: apt-get install chromium chromium-driver";
+            String words = "no Chromium or no driver; run apt-get install chromium chromium-driver";
             if ("required".equals(System.getenv("RAFT_BROWSER"))) {
                 return Assertions.fail("RAFT_BROWSER=required, but there is " + words);
             }

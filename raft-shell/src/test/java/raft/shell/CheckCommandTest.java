@@ -118,7 +118,9 @@ final class CheckCommandTest {
         assertThat(check(valid, stale, broken, folder.resolve("none.jsonl"))).isEqualTo(1);
         assertThat(out.toString())
                 .contains("4 histories: 1 valid, 1 violation, 1 unknown, 1 not readable")
-                .contains("Read 4 by process 1 returned 3, but the write of 1 by process 0");
+                .contains(
+                        "The read by process 1 (event 4) returned 3, but the write of 1 by process"
+                                + " 0");
         assertThat(err.toString()).contains("none.jsonl: no file or run has this name");
     }
 
@@ -276,7 +278,7 @@ final class CheckCommandTest {
                 """;
         assertThat(check(file("list.edn", one.formatted("[1]")))).isZero();
         assertThat(check(file("stale.edn", one.formatted("[]")))).isEqualTo(1);
-        assertThat(out.toString()).contains("Key 7: read 2 by process 1 returned []");
+        assertThat(out.toString()).contains("Key 7: the read by process 1 (event 2) returned []");
         String two = one.formatted("[1]").replace("[[:r 7 nil]]", "[[:r 7 nil] [:r 8 nil]]");
         assertThat(check(file("many.edn", two))).isEqualTo(254);
         assertThat(err.toString())

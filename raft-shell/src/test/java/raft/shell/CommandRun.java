@@ -44,7 +44,7 @@ final class CommandRun {
             if ("required".equals(System.getenv("RAFT_CONTAINERS"))) {
                 fail("RAFT_CONTAINERS=required, but " + e.getMessage(), e);
             }
-            System.out.println("SKIPPED, the tests on containers: " + e.getMessage());
+            System.out.println("SKIPPED the tests on containers:  " + e.getMessage());
             abort(e.getMessage());
         }
     }

@@ -64,7 +64,7 @@ final class CoverageKeptTest {
                                 + kept.path("reachedCellCount").asLong()
                                 + " of "
                                 + kept.path("cellCount").asLong()
-                                + " cells (role, message, term, logs, disk)");
+                                + " combinations of role, message, term, logs and disk");
         assertThat(ended.out()).contains("no violation in 2 runs");
         List<JsonNode> situations = kept.path("sometimes").valueStream().toList();
         long cameUp = situations.stream().filter(count -> count.asLong() > 0).count();
@@ -84,7 +84,7 @@ final class CoverageKeptTest {
         return JsonMapper.shared().readTree(Files.readAllBytes(coverageFile()));
     }
 
-    /** Returns the only coverage file. {@code Files.walk} does not follow the link "latest". */
+    /** Returns the only coverage file. */
     private Path coverageFile() throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
             List<Path> found =

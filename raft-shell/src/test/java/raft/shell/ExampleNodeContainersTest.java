@@ -39,7 +39,7 @@ final class ExampleNodeContainersTest {
         assumeTrue(building.waitFor() == 0, failure);
         assertThat(said).startsWith("built " + IMAGE + " from ");
         try {
-            // A user's node typically saves something in its data folder first.
+            // Like a typical user's node, this variant writes to its data folder at start-up.
             Files.writeString(
                     folder.resolve("Dockerfile"),
                     """

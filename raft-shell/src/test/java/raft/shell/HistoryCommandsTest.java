@@ -128,6 +128,8 @@ final class HistoryCommandsTest {
                     + " of 2 kills were proven\"}]}");
         assertThat(execute("why", "latest")).isEqualTo(2);
         assertThat(out).contains("too little was tested", "0 of 2 kills were proven");
+        assertThat(execute("history", "list", "--verdict", "insufficient")).isZero();
+        assertThat(out).contains(" insufficient ");
     }
 
     @Test

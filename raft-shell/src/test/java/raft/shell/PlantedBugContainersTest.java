@@ -26,8 +26,8 @@ final class PlantedBugContainersTest {
      * Proves that the harness finds a bug that was planted in the node's source.
      *
      * <p>A stale read is only possible if a new leader is elected before the old one steps down.
-     * One partition does not always cause that, so the leader is cut off repeatedly, until the live
-     * checker reports a violation.
+     * One partition does not always cause that, so the leader is cut off repeatedly, until the
+     * running test reports a violation.
      */
     @Test
     void leaderThatAnswersReadsWithoutAQuorumIsReportedWithTheOperationsConcerned()

@@ -86,7 +86,7 @@ final class ReportInBrowserTest {
         assertThat(browser.count("#figure svg rect")).isGreaterThanOrEqualTo(2);
         assertThat(browser.number("raft.count")).isGreaterThan(500);
         assertThat(browser.count("#plots .uplot")).isGreaterThanOrEqualTo(4);
-        // The canvas really shows the colours of outcomes, roles and faults.
+        // The canvas is not blank: it has many colours.
         assertThat(
                         browser.number(
                                 "(c => new Set(new Uint32Array(c.getContext('2d').getImageData(0,"

@@ -186,6 +186,21 @@ final class ShellTest {
     }
 
     @Test
+    void aSessionThatCannotBeSavedIsAProblemThatScriptsPrint() throws IOException {
+        List<String> told = new CopyOnWriteArrayList<>();
+        session.setAnnounce(told::add);
+        assertThat(script("up sim --seed 11", "put x 1")).isZero();
+        Files.createDirectories(
+                session.cluster().folder().resolve(Session.JOURNEY).resolve("in-the-way"));
+        assertThat(script("down")).isZero();
+        assertThat(told)
+                .filteredOn(Session::isProblem)
+                .singleElement()
+                .asString()
+                .contains("cannot be saved for replay");
+    }
+
+    @Test
     void theStaleSuffixOfADeposedLeaderIsTruncated() {
         assertThat(script("tour stale-leader")).isZero();
         assertThat(out.toString())

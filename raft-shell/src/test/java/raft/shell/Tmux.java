@@ -45,7 +45,7 @@ final class Tmux implements AutoCloseable {
         }
         if (!there) {
             System.out.println(
-                    "SKIPPED, the tests in a terminal: tmux is missing (apt-get install tmux)");
+                    "SKIPPED the terminal tests: tmux is missing (apt-get install tmux)");
         }
         assumeTrue(there, "tmux is missing");
     }
@@ -119,7 +119,7 @@ final class Tmux implements AutoCloseable {
         await(screen -> screen.contains(text), "'" + text + "'");
     }
 
-    /** Waits until the screen meets a condition, and returns that screen. */
+    /** Waits until the screen meets a condition, and returns that screen. Fails after 90 s. */
     String await(Predicate<String> holds, String what) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE_NANOS;
         String seen = screen();

@@ -282,10 +282,9 @@ class Check {
      *
      * <p>If the operations that contradict each other are known, no confirmation is needed. If only
      * the register search found the violation, the general search must find it too. The general
-     * search uses no shortcuts for registers, so a bug in those shortcuts cannot affect it. The
-     * whole part may be too hard for the general search, so that search first checks the smallest
-     * sub-history that the explainer finds. If the sub-history is not linearizable, neither is the
-     * whole part.
+     * search uses no shortcuts for registers, so a bug in those shortcuts cannot affect it. A whole
+     * part may be too hard, so the general search starts with the smallest sub-history that the
+     * explainer finds. If the sub-history is not linearizable, neither is the whole part.
      *
      * <p>If the sub-history does not confirm the violation, the general search checks the whole
      * part and decides.
@@ -337,7 +336,7 @@ class Check {
     /** The outcome of a general search, and the search in its final state. */
     record Walk(Outcome outcome, GeneralSearch search) {}
 
-    /** Runs the general search with a beam, and widens the beam until the outcome is certain. */
+    /** Runs the general search with a beam, and repeats it if the beam was too narrow. */
     Walk generally(Part part, Meter.Gauge gauge, boolean traced) {
         int width = options.firstWidth() > 0 ? options.firstWidth() : GENERAL_BEAM;
         while (true) {
@@ -403,7 +402,7 @@ class Check {
                 + gaveUp.openCount()
                 + " open operations and "
                 + gaveUp.width()
-                + " possible configurations";
+                + " search states";
     }
 
     private String seconds() {

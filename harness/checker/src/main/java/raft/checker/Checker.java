@@ -7,11 +7,11 @@ import raft.checker.model.Model;
 import java.util.List;
 
 /**
- * Decides whether a history is linearizable. That is the case if there is one order of its
- * operations that explains every answer and respects real time: an operation that ended before
- * another began must come first. Operations that ended as {@code info} (outcome unknown) may be
- * left out. Operations that ended as {@code fail} are always left out, except for a cas that found
- * another value; see {@link Preparation}.
+ * Decides whether a history is linearizable. That is the case if some order of its operations
+ * explains every answer and respects real time: an operation that ended before another began must
+ * come first. Operations that ended as {@code info} (outcome unknown) may be left out. Operations
+ * that ended as {@code fail} are always left out, except for a cas that found another value; see
+ * {@link Preparation}.
  *
  * <p>The checker first tries algorithms that need no search: {@link Rejections} and {@link
  * UniqueValues} for registers, {@link Stages} for sets and lists, and {@link Counters}, {@link
@@ -29,8 +29,8 @@ public final class Checker {
      * up.
      *
      * @throws IllegalArgumentException if the history is not well-formed: a completion without an
-     *     invocation, two open invocations of one process, or a function that the model does not
-     *     have
+     *     invocation, two open invocations of one process, or a kind of operation that the model
+     *     does not have
      */
     public static Verdict check(History history, Model model, Budget budget) {
         return check(history, model, budget, Progress.NONE);

@@ -2,8 +2,8 @@ package raft.checker;
 
 /**
  * Why some operations contradict each other. Each comment lists these operations in the order in
- * which {@link Outcome.Impossible#culprits} has them. -1 stands for an operation that does not
- * exist.
+ * which {@link Outcome.Impossible#culprits} has them. -1 stands for a missing operation, such as
+ * the write of the initial value.
  */
 enum Contradiction {
     // ---- registers
@@ -13,8 +13,8 @@ enum Contradiction {
     /** A read or cas found a value whose writes all began after it had ended. */
     WAS_WRITTEN_ONLY_LATER,
     /**
-     * A read or cas that found an old value, the write of that value (or -1), and a write that came
-     * between the two.
+     * A read or cas found an old value. The operations are that read or cas, the write of the value
+     * (or -1), and a write that came between the two.
      */
     HAD_BEEN_OVERWRITTEN,
     /** Two cas operations that both replaced a value that was written only once. */
@@ -30,9 +30,9 @@ enum Contradiction {
      */
     ENDED_TOO_EARLY,
     /**
-     * Two blocks a and b (see {@link UniqueValues}) must each come before the other. The operations
-     * are the first to end in a, the last to begin in b, the first to end in b, and the last to
-     * begin in a.
+     * Two blocks a and b must each come before the other. A block is a write and the operations
+     * that depend on it; see {@link UniqueValues}. The operations are the first to end in a, the
+     * last to begin in b, the first to end in b, and the last to begin in a.
      */
     STAND_APART,
 
@@ -50,7 +50,10 @@ enum Contradiction {
 
     // ---- counters
 
-    /** An operation returned a total (a value of the counter) that the changes cannot add up to. */
+    /**
+     * An operation returned a total (the counter's value) that no sum of the changes (such as
+     * increments) gives.
+     */
     IS_NO_SUM,
     /** An operation whose total lacks changes that had ended before the operation began. */
     COUNTS_TOO_FEW,
@@ -87,7 +90,7 @@ enum Contradiction {
     WAS_HELD,
     /** A release by a process that did not hold the lock. */
     RELEASED_WITHOUT_HOLDING,
-    /** A release with a wrong token, and the acquire that returned the right one. */
+    /** A release with a wrong fencing token, and the acquire that returned the right one. */
     NAMED_ANOTHER_TOKEN,
     /** Two acquires of one holder that got different tokens. */
     GOT_ANOTHER_TOKEN,

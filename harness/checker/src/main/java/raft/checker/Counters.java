@@ -14,16 +14,16 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Checks a counter in O(n log n), without a search, if every change adds the same amount. Counters
- * with different amounts need a search: the checker must find out which amounts add up to the value
- * of a read. That is the NP-hard subset sum problem.
+ * Checks a counter in O(n log n), without a search, if every change (such as an increment) adds the
+ * same amount. Counters with different amounts need a search: the checker must find out which
+ * amounts add up to the value of a read. That is the NP-hard subset sum problem.
  *
  * <p>A total is a value of the counter that an operation returned. With equal amounts, a total
  * tells how many changes have taken effect. A linearization gives each of these changes a rank: 1,
  * 2, 3 and so on. A read that saw k changes lies between ranks k and k + 1. A change that returned
- * a total has a known rank. Real time limits the rank of any other change. The change must come
- * after all changes in a total that was returned before it began. And it must be included in the
- * total of every operation that began after it ended.
+ * a total has a known rank. Real time limits the rank of any other change. If an operation saw k
+ * changes and ended before the change began, the rank is above k. If such an operation began after
+ * the change ended, the rank is at most k.
  *
  * <p>This is a scheduling problem. The ranks are time slots, and the changes are jobs of length one
  * with release times and deadlines. "Earliest deadline first" fills the slots whenever that is
@@ -44,9 +44,7 @@ final class Counters {
     private final List<HistoryEvent> events;
     private final Meter.Gauge gauge;
     private final int[] kinds;
-    // For reads, and for changes that returned a total: the number of changes up to and including
-    // this
-    // operation.
+    // For each operation that returned a total, the number of changes in that total.
     private final long[] ranks;
     private final int[] returns;
 
@@ -207,8 +205,8 @@ final class Counters {
                 return new Impossible(0, null, new int[0]);
             }
             if (rank > known && part.crashed(job)) {
-                // No total includes this change. Crashed changes are scheduled last, so all
-                // remaining ones have crashed too.
+                // No total includes this change. Crashed changes are scheduled last, so every
+                // change that is still unscheduled has crashed too.
                 break;
             }
             stage[job] = (int) (2 * rank - 1);
@@ -224,8 +222,8 @@ final class Counters {
     }
 
     /**
-     * Reports that no change can take this rank, although a total includes it. If too few changes
-     * had begun, the report names an operation with such a total: the one that ended first.
+     * Reports that no change can take this rank, although some operation saw that many changes. Of
+     * those operations, the one that ended first is blamed if it saw more changes than had begun.
      */
     private Outcome tooMany(long rank) {
         int first = NONE;

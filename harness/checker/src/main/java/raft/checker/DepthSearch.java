@@ -113,12 +113,12 @@ final class DepthSearch {
         link(nextCrashed, beforeCrashed, lastCrashed, end);
     }
 
-    /** The possible states, if a step had several results. */
+    /** The possible states after an operation that can lead to more than one. */
     private record Several(Set<Object> states) {}
 
     /**
      * Returns a model whose state is the set of all possible states, so that the search need not
-     * branch if a step has several results.
+     * branch if an operation can lead to several states.
      */
     private static Model withoutChoices(Model model) {
         return new Model(

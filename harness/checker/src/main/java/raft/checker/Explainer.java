@@ -55,7 +55,7 @@ final class Explainer {
     /** If a sub-history has more operations than this, only the most important are shown. */
     private static final int SHOWN_MOST = 12;
 
-    /** If more states than this were possible, the text gives only their number. */
+    /** If the model could be in more states than this, the text gives only their number. */
     private static final int STATES_NAMED = 3;
 
     private static final int STATES_MOST = 5;
@@ -356,7 +356,7 @@ final class Explainer {
 
     /**
      * Returns a sub-history of the operations that contradict each other and of the operations that
-     * the reductions must keep with them. Returns null if no such operations are known, or if the
+     * the reductions must keep with them. Returns null if no contradiction is known, or if the
      * sub-history is not impossible.
      */
     private @Nullable Sub around(Impossible impossible, Sub sub) {
@@ -486,7 +486,7 @@ final class Explainer {
         return sub;
     }
 
-    /** Throws if the explainer's time is over. Used in loops that have no partial result. */
+    /** Throws if the explainer's time is over. */
     private void tick() {
         if ((++steps & 255) == 0 && !timeLeft()) {
             throw new Meter.Spent();
@@ -580,14 +580,14 @@ final class Explainer {
         return model.pure().test(check.operation(part, operation));
     }
 
-    /** Returns whether an operation is pure, either with its answer or without one. */
+    /** Returns whether an operation is pure, or would be pure if it were pending. */
     private boolean pureIfPending(int operation) {
         HistoryEvent invocation = events.get(part.invocations()[operation]);
         return pure(operation) || model.pure().test(Preparation.operation(invocation, null, model));
     }
 
     /**
-     * Returns whether all dropped operations may be dropped: each must be pure or {@link
+     * Returns whether the reduction is sound: each dropped operation must be pure or {@link
      * #unneeded}.
      */
     private boolean sound(Sub larger, Sub smaller) {
@@ -877,7 +877,7 @@ final class Explainer {
                         + name(where, first)
                         + " had finished "
                         + between(where, first, second)
-                        + " before it began."
+                        + " earlier."
                 : whole(where, first)
                         + ", but it had ended "
                         + between(where, first, second)
@@ -993,7 +993,7 @@ final class Explainer {
                         + name(where, overwriter)
                         + " had finished "
                         + between(where, overwriter, reader)
-                        + " before it began";
+                        + " earlier";
         return producer < 0
                 ? so + ", and nobody ever wrote " + value + ", the initial value, again."
                 : so
@@ -1013,7 +1013,7 @@ final class Explainer {
                         + name(where, c[2])
                         + " had finished "
                         + between(where, c[2], c[3])
-                        + " before it began";
+                        + " earlier";
         if (c[0] < 0) {
             return so + ", and no client wrote the initial value again.";
         }
@@ -1099,8 +1099,9 @@ final class Explainer {
     }
 
     /**
-     * Describes an operation and its outcome, for example "read 412 by process 13 returned 3" or
-     * "the write of 4 by process 2 (event 17) succeeded". 412 and 17 are indexes of invocations.
+     * Describes an operation and its outcome, for example "the read by process 13 (event 412)
+     * returned 3" or "the write of 4 by process 2 (event 17) succeeded". 412 and 17 are indexes of
+     * invocations.
      */
     private String whole(Part where, int operation) {
         HistoryEvent call = events.get(where.invocations()[operation]);
@@ -1113,12 +1114,13 @@ final class Explainer {
             return name(where, operation) + " was refused";
         }
         return call.value() instanceof Value.Nil
-                ? call.f()
-                        + " "
-                        + call.index()
+                ? "the "
+                        + call.f()
                         + " by process "
                         + call.process()
-                        + " returned "
+                        + " (event "
+                        + call.index()
+                        + ") returned "
                         + Value.shown(end.value())
                 : name(where, operation) + " succeeded" + answer(call, end);
     }

@@ -277,8 +277,8 @@ final class GeneralSearch {
     }
 
     /**
-     * Keeps the first {@code count} open configurations although they do not explain the refused
-     * cas.
+     * Keeps the first {@code count} configurations of {@link #open} although they do not explain
+     * the refused cas.
      */
     private void trust(int count, int word, long bit) {
         for (int i = 0; i < count; i++) {
@@ -642,7 +642,7 @@ final class GeneralSearch {
     /**
      * A state and one order of operations that leads to it.
      *
-     * @param order empty unless the search is traced
+     * @param order empty unless the search records orders ({@code traced})
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Possible(String state, int[] order) {}

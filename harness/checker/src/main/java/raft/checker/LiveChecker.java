@@ -75,10 +75,7 @@ public final class LiveChecker {
     private @Nullable String giveUp;
     private boolean stopped;
 
-    /**
-     * An event that waits until older operations have ended. An invocation knows its completion, if
-     * it has one.
-     */
+    /** An event that waits until older operations have ended. */
     private static final class Waiting {
         final HistoryEvent event;
         final @Nullable Waiting invocation;
@@ -105,7 +102,7 @@ public final class LiveChecker {
         final Deque<HistoryEvent> latest = new ArrayDeque<>();
         boolean lost;
 
-        /** The write or successful cas that began last, among those that have ended. */
+        /** Of all finished writes and successful cas operations, the one that began last. */
         @Nullable Waiting change;
 
         Track(Value name, GeneralSearch search, Meter.Gauge gauge) {
@@ -195,7 +192,7 @@ public final class LiveChecker {
                                 + oldest.event.process()
                                 + " (event "
                                 + oldest.event.index()
-                                + ") has not ended, so all later events must be kept in memory";
+                                + ") is still open, so all later events must be kept in memory";
             }
         }
     }
@@ -226,7 +223,7 @@ public final class LiveChecker {
                                     .mapToInt(t -> t.search.width())
                                     .max()
                                     .orElse(0)
-                            + " possible configurations";
+                            + " search states";
         }
     }
 
@@ -260,8 +257,9 @@ public final class LiveChecker {
         release();
         if (giveUp == null && tracks.values().stream().anyMatch(t -> t.search.trusted())) {
             giveUp =
-                    "no contradiction was found, but crashed operations made it impossible to"
-                        + " verify a refused cas operation; check the recorded history afterwards";
+                    "no contradiction was found, but a refused cas could not be verified"
+                            + " because other operations have unknown outcomes; check the recorded"
+                            + " history afterwards";
         }
         return verdict();
     }
@@ -359,10 +357,7 @@ public final class LiveChecker {
             case SPENT -> lose(track, end.event, "the " + meter.what() + " budget ended");
             case STUCK -> {
                 if (track.search.dropped()) {
-                    lose(
-                            track,
-                            end.event,
-                            "a search limited to " + width + " configurations got stuck");
+                    lose(track, end.event, "a search limited to " + width + " states got stuck");
                 } else {
                     violated = track;
                     deadEnd = end.event;
@@ -439,7 +434,7 @@ public final class LiveChecker {
                             + track.search.openCount()
                             + " open operations and "
                             + track.search.width()
-                            + " possible configurations; check the recorded history afterwards";
+                            + " search states; check the recorded history afterwards";
         }
     }
 
@@ -459,9 +454,10 @@ public final class LiveChecker {
                         + end.index()
                         + ") with the value "
                         + end.value()
-                        + "; just before that, the state could only be "
+                        + "; just before that, the state could be "
                         + String.join(" or ", track.search.possibleStates(5))
-                        + ". The latest events are shown; some may not matter.",
+                        + " (at most 5 states are listed). The latest events are shown; some may"
+                        + " not matter.",
                 latest);
     }
 }

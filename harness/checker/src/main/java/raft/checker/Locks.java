@@ -58,7 +58,7 @@ final class Locks {
         this.events = events;
     }
 
-    /** Returns a verdict, or null if a process continues after one of its operations crashed. */
+    /** Returns null (undecided) if a process continues after one of its operations crashed. */
     static @Nullable Outcome judge(Part part, List<HistoryEvent> events, Meter.Gauge gauge) {
         return new Locks(part, events).judge(gauge);
     }

@@ -19,9 +19,9 @@ import java.util.Set;
  *
  * <ul>
  *   <li>clients saw neither its value nor a value that may have replaced it;
- *   <li>the node that returned the older value was up to date. The proof is a second write, to
- *       another key and through another node, which began after the lost write was acknowledged.
- *       The node had already returned the second write's value in an earlier read;
+ *   <li>the node that returned the older value was up to date: in an earlier read, it had returned
+ *       the value of a second write. That write went to another key through another node, and began
+ *       after the lost write was acknowledged;
  *   <li>no fault began or ended between that earlier read and the read of the older value, so the
  *       node did not restart with an older state.
  * </ul>
@@ -36,8 +36,8 @@ final class LostWrites {
     private record Written(Value key, Value value) {}
 
     /**
-     * @param write a write or cas, as numbered in {@code part}
-     * @param read a read that began after it and returned an older value
+     * @param write the number of a write or cas in {@code part}
+     * @param read the number of a read that began after the write and returned an older value
      */
     static boolean isLost(List<HistoryEvent> events, Part part, int write, int read) {
         int acknowledged = part.completions()[write];

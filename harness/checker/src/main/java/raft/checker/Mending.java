@@ -15,8 +15,8 @@ import java.util.Arrays;
  * stretch.
  *
  * <p>A stretch may be reordered on its own if the new order respects real time, starts with the
- * value before the stretch and ends with the value after it. All operations outside the stretch
- * stay on the same side of it.
+ * value before the stretch and ends with the value after it. Operations before and after the
+ * stretch keep their places.
  *
  * <p>The search may also add a crashed operation (one with an unknown outcome) that is not in the
  * order yet. The crashed operation must have begun earlier than some operation x that is in or
@@ -131,7 +131,7 @@ final class Mending {
                 n++;
             }
         }
-        // At the end of the history, any value will do.
+        // A stretch at the end of the history may end with any value.
         int wanted = to < given.length ? behind : -1;
         RegisterPart alone = alone(Arrays.copyOf(stretch, length), before, wanted);
         var check = new RegisterCheck(alone, gauge, true, RegisterCheck.Ways.ALL, WIDTH);
@@ -175,7 +175,7 @@ final class Mending {
 
     /**
      * Returns the stretch as a history of its own, which starts with the value {@code before}.
-     * Unless {@code wanted} is -1, the history ends with a read of that value.
+     * Unless {@code wanted} is -1, the history ends with a read of {@code wanted}.
      */
     private RegisterPart alone(int[] stretch, int before, int wanted) {
         int count = stretch.length + (wanted >= 0 ? 1 : 0);

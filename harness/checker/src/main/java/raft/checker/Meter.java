@@ -171,7 +171,7 @@ final class Meter {
         return new Gauge(true);
     }
 
-    /** Reads the clock and returns the time since the start. */
+    /** Checks the time budget and reports progress. Returns the nanoseconds since the start. */
     private long look(long position) {
         long elapsed = elapsedNanos();
         if (elapsed > timeNanos) {

@@ -31,8 +31,8 @@ sealed interface Outcome {
     record Accusation(Verdict.Explanation why) implements Outcome {}
 
     /**
-     * The search stopped without a result: it ran out of time or memory, or it is another search's
-     * turn.
+     * The search stopped without a result. It ran out of time or memory, or {@link Race} switched
+     * to another search.
      *
      * @param atEvent index in the part's events that the search had reached
      * @param openCount number of operations that were open there

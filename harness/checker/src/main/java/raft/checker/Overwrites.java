@@ -9,7 +9,8 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * Finds operations that saw an overwritten value of a register, without a search.
+ * Finds operations that saw an overwritten value of a register. This needs no search for a
+ * linearization.
  *
  * <p>The caller reports the beginnings and ends of all operations in order. An operation cannot
  * have seen a value that was certainly overwritten before the operation began. That is the case if
@@ -78,8 +79,8 @@ final class Overwrites {
     }
 
     /**
-     * Doubles the table. Each slot becomes two, and both get its old content. So a slot also counts
-     * the writes of its twin, but that can only hide a contradiction.
+     * Doubles the table. Each slot becomes two, and both get its old content. So earlier writes
+     * count in both slots, but that can only hide a contradiction.
      */
     private void grow() {
         int before = open.length;

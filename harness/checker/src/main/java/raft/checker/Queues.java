@@ -179,7 +179,7 @@ final class Queues {
         return outcome != null ? outcome : notEmpty(leftToo);
     }
 
-    /** Returns the event at which the dequeue of this enqueue's element begins. */
+    /** Takes an enqueue, and returns the event at which its element's dequeue begins. */
     private int gone(int operation) {
         return takenBy[operation] == NONE ? Integer.MAX_VALUE : calls[takenBy[operation]];
     }
@@ -228,8 +228,8 @@ final class Queues {
 
     private @Nullable Outcome notEmpty(boolean leftToo) {
         int places = part.events().length;
-        // Gap i is after event i. The array says how many elements become present there, minus
-        // those that leave.
+        // Gap i is the time between events i and i + 1. change[i] is the number of elements
+        // present in gap i, minus the number in the previous gap.
         int[] change = new int[places + 1];
         for (int i = 0; i < part.operationCount(); i++) {
             if (there(i, leftToo) && returns[i] < gone(i)) {

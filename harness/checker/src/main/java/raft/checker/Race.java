@@ -34,8 +34,7 @@ final class Race {
     /**
      * The outcome of a part.
      *
-     * @param general whether the outcome is from a search that works for any model, not from an
-     *     algorithm for one kind of model
+     * @param general whether the outcome is from the depth-first search, which works for any model
      */
     record Judged(Part part, Outcome outcome, boolean general) {}
 
@@ -75,7 +74,7 @@ final class Race {
      * result leaves out the parts that are still undecided.
      */
     List<Judged> run(List<Part> parts) {
-        // Start with the longest part, or one thread might work on it alone at the end.
+        // Start with the longest part. Otherwise, one thread might work on it alone at the end.
         parts.stream()
                 .sorted(Comparator.comparingInt(Part::operationCount).reversed())
                 .forEach(part -> contests.add(new Contest(part)));

@@ -226,7 +226,7 @@ final class RegisterCheck {
      * another write, or where the register already has its value. A negative entry ~n of {@code
      * order} is the hidden write n; see {@link RegisterSearch}.
      *
-     * <p>The result respects real time. The search hid the write at some place while the write was
+     * <p>No write moves too far back. The search hid the write at some place while the write was
      * pending. So all operations that ended before the write began come before that place. This
      * method picks the same place or a later one.
      */

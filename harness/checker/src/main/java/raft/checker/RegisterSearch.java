@@ -8,8 +8,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Just-in-time search like {@link GeneralSearch}, but for one register, with reductions that only
- * registers allow.
+ * Searches for a linearization of one register. Read {@link GeneralSearch} first: this is the same
+ * search, with more reductions (rules that save work) that only registers allow.
  *
  * <p>An operation is <em>pending</em> between its invocation and its completion. An operation with
  * an unknown outcome is <em>crashed</em>, and is never pending. To <em>place</em> an operation is
@@ -39,7 +39,7 @@ import java.util.List;
  *       If a linearization uses the other one first, the two can be swapped, because both are
  *       pending. A crashed operation never completes, so it is used last.
  *   <li><em>Doomed</em>: a branch ends if a pending or later operation needs a value that is not
- *       current and that no free, crashed or later operation can produce.
+ *       current and that no remaining operation can produce.
  *   <li><em>Dead values</em>: if no pending or later operation needs the current value or compares
  *       with it, the value is dead. All dead values are treated as the same.
  *   <li><em>Dominance</em>: configuration X makes configuration Y redundant if both have the same
@@ -60,8 +60,8 @@ final class RegisterSearch {
     private static final int PAIRWISE_MOST = 2048;
 
     /**
-     * {@link #sweepCrashed} pays off only with more than this many classes. A class is a set of
-     * equal crashed operations.
+     * Equal crashed operations form a class. {@link #sweepCrashed} pays off only with more than
+     * this many classes.
      */
     private static final int SWEPT_FROM = 16;
 
@@ -90,13 +90,13 @@ final class RegisterSearch {
     private final IntList crashedSecond = new IntList();
     private final IntList crashedIsActive = new IntList();
     private final List<IntList> crashedOperations = new ArrayList<>();
-    // The classes of crashed writes that some configuration can still use. Crashed cas are not in
-    // this list, because they are looked up by the value that they expect.
+    // The classes of crashed writes that some configuration can still use. A crashed cas is not in
+    // this list, because it is looked up by the value that it expects.
     private IntList activeCrashed = new IntList();
     // Crashed writes whose values no operation observes any more. Such a write is useful only as
     // the reason why a cas was refused, and any of them will do.
     private final IntList unobservedCrashed = new IntList();
-    // For each value: the classes of crashed cas that expect it, and all crashed classes that
+    // For each value: the classes of crashed cas operations that expect it, and all classes that
     // produce it.
     private final @Nullable IntList[] crashedCasFrom;
     private final @Nullable IntList[] crashedProducers;
@@ -495,8 +495,8 @@ final class RegisterSearch {
     }
 
     /**
-     * Records in the trace that a hidden write has completed. The entry is {@code ~operation};
-     * {@link RegisterCheck} finds the write's position later.
+     * Appends a completed hidden write to the trace (the linearization so far), as {@code
+     * ~operation}. {@link RegisterCheck} finds the write's position later.
      */
     private @Nullable Placed hidden(int operation, @Nullable Placed trace) {
         return traced ? new Placed(~operation, trace) : null;
@@ -592,8 +592,8 @@ final class RegisterSearch {
 
     /**
      * Returns whether writing {@code value} now helps any operation. Writing the current value
-     * again helps only if that hides a pending write and a cas expects the value. Without such a
-     * cas, a later write can do the hiding just as well.
+     * again helps only if a cas expects that value and there is a pending write to hide. Without
+     * such a cas, a later write can do the hiding just as well.
      */
     private boolean purposeful(int value, int current, boolean someRefused, int usage) {
         if (value != current) {
@@ -864,8 +864,8 @@ final class RegisterSearch {
     }
 
     /**
-     * Returns how promising a configuration looks. Each used crashed operation lowers the score the
-     * most. Each operation that is not done also lowers it, especially if the operation completes
+     * Returns how promising a configuration looks. Each used crashed operation lowers the score a
+     * lot. Each operation that is not done also lowers it, especially if the operation completes
      * soon. Each free write raises it. A dominating configuration never scores less.
      */
     private int score(int offset) {
@@ -927,8 +927,8 @@ final class RegisterSearch {
     }
 
     /**
-     * Forgets the usages that neither the frontier nor these snapshots need. Does nothing while the
-     * usages take little memory.
+     * Drops the entries of {@link Usages} that neither the frontier nor these snapshots need. Does
+     * nothing while the entries take little memory.
      */
     void forget(Iterable<Snapshot> snapshots) {
         if (usages.sizeBytes() < forgetFromBytes) {

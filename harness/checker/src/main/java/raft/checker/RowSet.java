@@ -56,7 +56,7 @@ final class RowSet {
     }
 
     void clear() {
-        // Shrink the table, or clearing a set that was once huge would stay slow forever.
+        // Shrink the table. Otherwise, a set that was once huge would always be slow to clear.
         if (table.length > 1 << 12 && count * 16 < table.length) {
             table = new int[table.length / 4];
         } else {

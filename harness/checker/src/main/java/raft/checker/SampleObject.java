@@ -27,7 +27,7 @@ final class SampleObject {
     /** The number of different values; 0 if each value is used only once. */
     private final int valueCount;
 
-    /** Whether clients use the functions that only some histories have: remove and append. */
+    /** Whether clients also call remove in the model "set", and append in "key-value". */
     private final boolean rich;
 
     private final int amount;
@@ -85,7 +85,7 @@ final class SampleObject {
             case "queue", "unordered-queue" -> List.of("enqueue", "dequeue");
             case "lock" -> List.of("acquire");
             case "versioned-register" -> List.of("read", "write", "cas");
-            default -> throw new IllegalArgumentException("no objects of " + kind);
+            default -> throw new IllegalArgumentException("no sample object for the model " + kind);
         };
     }
 

@@ -20,11 +20,11 @@ import java.util.Set;
 /**
  * Checks grow-only sets and append-only lists whose elements are all different, without a search.
  *
- * <p>The collection only grows, so a shorter read must come before a longer one. This divides the
- * operations into stages: groups that must take effect one after another. Reads of equal length
- * share a stage. An addition comes before the first read that shows its element and after the last
- * read that does not. In a list, the reads also give the order of the additions. Additions that no
- * read shows come last, or are left out if their outcome is unknown.
+ * <p>The collection only grows, so a read with fewer elements must come before a read with more.
+ * This divides the operations into stages: groups that must take effect one after another. Reads
+ * with the same elements share a stage. An addition comes before the first read that shows its
+ * element and after the last read that does not. In a list, the reads also give the order of the
+ * additions. Additions that no read shows come last, or are left out if their outcome is unknown.
  *
  * <p>Operations of one stage may be in any order that real time allows. So a linearization exists
  * if and only if no operation of a later stage ended before one of an earlier stage began.

@@ -36,7 +36,7 @@ final class States {
 
     /**
      * A state as a map key, with a better hash. Java's sets and maps add up the hashes of their
-     * elements. So {1, 4} and {2, 3} collide, and so do nearly all sets of numbers of one size.
+     * elements. So {1, 4} and {2, 3} collide, like all sets of numbers with the same sum.
      */
     private record Key(Object state, int hash) {
         static Key of(Object state) {

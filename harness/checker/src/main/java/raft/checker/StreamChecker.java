@@ -266,8 +266,8 @@ public final class StreamChecker {
      * had certainly been overwritten; otherwise null.
      *
      * <p>A few operations are enough to prove that: those that wrote the value (its producers), and
-     * the last writes before the dead end. All others are dropped, and each cas is treated as a
-     * write. These simplifications can hide a violation, but cannot create one.
+     * the last writes before the dead end. All others are dropped. Each cas before the dead end is
+     * treated as a write. These simplifications can hide a violation, but cannot create one.
      */
     private Verdict.@Nullable Explanation contradiction(LiveChecker live) throws IOException {
         Value name = live.concernedPart();
@@ -294,7 +294,7 @@ public final class StreamChecker {
         return why.events().stream().anyMatch(e -> few.relaxed.contains(e.index()))
                 ? new Verdict.Explanation(
                         why.summary()
-                                + " (Each successful cas is treated as a write here. That can"
+                                + " (Some cas operations are treated as writes here. That can"
                                 + " hide a violation but never invent one.)",
                         why.events(),
                         why.operations(),

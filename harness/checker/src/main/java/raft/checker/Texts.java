@@ -52,7 +52,7 @@ final class Texts {
         Arrays.fill(second, NONE);
     }
 
-    /** Returns the register, or null if the order of the appends is not certain. */
+    /** Returns the register's history, or null if the part cannot be converted. */
     static @Nullable RegisterPart register(
             Part part, List<HistoryEvent> events, Meter.Gauge gauge) {
         var texts = new Texts(part, events, gauge);

@@ -13,10 +13,11 @@ import java.util.Arrays;
  * time and needs no search. The algorithm is from Gibbons and Korach, <em>Testing shared
  * memories</em>, 1997. This class adds cas to it.
  *
- * <p><em>Blocks</em>: all operations on a value must be next to each other: its write, its reads,
- * and the cas that replaces it, if there is one. So a write, the chain of cas operations that
- * builds on it, and the reads of their values form a block. The order inside a block is known. That
- * order is possible if and only if no operation ended before an earlier one in the block began.
+ * <p><em>Blocks</em>: a linearization must keep all operations on a value together: its write, its
+ * reads, and the cas that replaces it, if there is one. So a write, the chain of cas operations
+ * that builds on it, and the reads of their values form a block. The order inside a block is known.
+ * That order is possible if and only if no operation ended before an earlier one in the block
+ * began.
  *
  * <p><em>Order of the blocks</em>: let f be the earliest end and s the latest beginning in a block.
  * Block i must come before block j if and only if f(i) &lt; s(j), because then some operation of i
@@ -137,8 +138,8 @@ final class UniqueValues {
                 observed.add(value);
             }
         }
-        // If the value of a crashed cas was observed, the cas took effect. So it observed the value
-        // that it expected.
+        // If the value of a crashed cas was observed, the cas took effect. So its expected value
+        // counts as observed too.
         for (int i = 0; i < observed.length(); i++) {
             int value = observed.at(i);
             int by = producer[value];

@@ -17,8 +17,8 @@ import java.util.Map;
  * operations.
  *
  * <p>If values are unique, there are as many classes as crashed operations, and two usages usually
- * differ only in the latest classes. So a usage keeps its counts in chunks. A new usage copies the
- * one chunk that changes and shares all others, which then need no comparison.
+ * differ in only a few classes. So a usage keeps its counts in chunks. A new usage copies the one
+ * chunk that changes and shares all others, which then need no comparison.
  */
 final class Usages {
     private static final int CHUNK_BITS = 6;
@@ -108,7 +108,7 @@ final class Usages {
         return counts(usage).total;
     }
 
-    /** Returns whether {@code less} has used no class more often than {@code more}. */
+    /** Returns whether no count in {@code less} exceeds the matching count in {@code more}. */
     boolean within(int less, int more) {
         return less == more || counts(less).within(counts(more));
     }

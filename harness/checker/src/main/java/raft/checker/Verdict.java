@@ -25,13 +25,14 @@ public sealed interface Verdict {
     /**
      * Why a history is impossible, in words and as data.
      *
-     * @param summary one or more sentences that name the operations which contradict each other. It
-     *     refers to operations and events by their indexes in the history
+     * @param summary one or more sentences that name the operations which contradict each other.
+     *     Operations and events are identified by their indexes in the history
      * @param events the events of the smallest impossible sub-history that was found, in order. An
      *     operation has no completion here if it crashed (its outcome is unknown) or was still
      *     running at the last of these events
-     * @param operations the same sub-history by operation, in the order of the invocations
-     * @param deadEnd where a search of that sub-history gets stuck; null if it was not searched
+     * @param operations the operations of that sub-history, in the order of their invocations
+     * @param deadEnd where the search for a valid order of these operations gets stuck; null if
+     *     there was no such search
      */
     record Explanation(
             String summary,
@@ -52,7 +53,7 @@ public sealed interface Verdict {
      * An operation of the smallest sub-history.
      *
      * @param completion null if the operation crashed or had not ended at the violation
-     * @param words a description such as "read 412 by process 13 returned 3"
+     * @param words a description such as "the read by process 13 (event 412) returned 3"
      * @param accused whether the summary names the operation as part of the contradiction. If the
      *     checker cannot tell which operations contradict each other, it accuses the first
      *     operation whose answer cannot be explained

@@ -38,8 +38,8 @@ class BudgetTest {
 
     @ParameterizedTest(
             name =
-                    "{0} clients, {2} values (0: unique), crash share {3}, stale read at {4} of the"
-                            + " history (-1: none)")
+                    "{0} clients, {2} values (0: unique), share of unanswered operations {3},"
+                            + " position of the stale read {4} (-1: none)")
     @CsvSource({
         "10, 300000, 0, 0.01, -1",
         "10, 300000, 0, 0.01, 0.5",
@@ -93,7 +93,7 @@ class BudgetTest {
         }
     }
 
-    /** Replaces the last answer by one from the first half. */
+    /** Replaces the last answer with a much older one. */
     private static List<HistoryEvent> withOldAnswer(List<HistoryEvent> events) {
         List<HistoryEvent> answers =
                 events.stream()
@@ -195,7 +195,7 @@ class BudgetTest {
         assertThat(((Verdict.Unknown) verdict).reason())
                 .containsPattern(
                         "at event \\d+ \\(\\w+ by process \\d+\\) with \\d+ open operations and"
-                                + " \\d+ possible configurations");
+                                + " \\d+ search states");
     }
 
     @Test

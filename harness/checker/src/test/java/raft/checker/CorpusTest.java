@@ -66,7 +66,7 @@ class CorpusTest {
                                 + last.index()
                                 + "|"
                                 + last.f()
-                                + " \\d+ by process \\d+ returned "
+                                + " by process \\d+ \\(event \\d+\\) returned "
                                 + Pattern.quote(last.value().toString()));
         assertThat(words)
                 .contains("* seed: ", "* planted bug: ", "* to run it again: `./raft test");

@@ -58,9 +58,9 @@ class FuzzTest {
     }
 
     /**
-     * Reductions are rules that let a search skip orders. Some bugs in them show only in wide
-     * histories, which have more concurrent operations than brute force can handle. So this test
-     * compares the results with those of the general search, which uses no reductions for
+     * Reductions are rules that let a search skip some orders of operations. Some bugs in them show
+     * only in wide histories, which have more concurrent operations than brute force can handle. So
+     * this test compares the results with those of the general search, which uses no reductions for
      * registers.
      */
     @Test
@@ -159,7 +159,7 @@ class FuzzTest {
     }
 
     /**
-     * Prints the seeds, so that a failure can be repeated with -Draft.fuzz.seed and
+     * Prints the seeds, so that a failed nightly test can be repeated with -Draft.fuzz.seed and
      * -Draft.fuzz.count.
      */
     private static void say(String what, long firstSeed, int count) {

@@ -16,7 +16,7 @@ import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Tests that the live checker never reports a false violation, costs little and keeps up. */
+/** Tests that the live checker costs little, keeps up, and never reports a false violation. */
 class LiveCheckerTest {
     private static final long MEMORY_BYTES = 256L << 20;
 
@@ -81,7 +81,7 @@ class LiveCheckerTest {
                 .isInstanceOfSatisfying(
                         Verdict.Unknown.class,
                         unknown ->
-                                assertThat(unknown.reason()).contains("(event 0) has not ended"));
+                                assertThat(unknown.reason()).contains("(event 0) is still open"));
     }
 
     private static HistoryEvent write(long index, long process, HistoryEvent.Type type) {

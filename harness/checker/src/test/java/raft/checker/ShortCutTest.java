@@ -60,10 +60,10 @@ class ShortCutTest {
     }
 
     /**
-     * Refused cas operations make this hard: {@link UniqueValues} ignores them at first, and must
-     * then repair its order in many places.
+     * Refused cas operations make this hard: {@link UniqueValues} first orders the other
+     * operations, and must then change that order in many places.
      */
-    @ParameterizedTest(name = "{0} processes, {1} crashed")
+    @ParameterizedTest(name = "{0} processes, crash probability {1}")
     @CsvSource({"3, 0", "10, 0", "60, 0", "3, 0.3", "10, 0.05", "60, 0.01"})
     void decideRegistersWithUniqueValues(int concurrency, double crashShare) {
         for (int seed = 1; seed <= 20; seed++) {

@@ -128,7 +128,7 @@ class StreamCheckerTest {
                             .verdict();
             long tookMillis = (threads.getCurrentThreadCpuTime() - start) / 1_000_000;
             assertThat(tookMillis)
-                    .as("time used of %d ms; verdict: %s", millis, verdict)
+                    .as("time used with a budget of %d ms; verdict: %s", millis, verdict)
                     .isLessThan(millis + 100);
             if (verdict instanceof Verdict.Unknown unknown) {
                 assertThat(unknown.reason()).contains("the time budget ended");
@@ -170,8 +170,8 @@ class StreamCheckerTest {
     }
 
     /**
-     * Writes a history to a file. If the format allows a list, all events are on a single line, so
-     * that the reader cannot rely on short lines.
+     * Writes a history to a file. If the format allows it, all events are on a single line, so that
+     * the reader cannot rely on short lines.
      */
     private Path written(HistoryFormat format, double stale) throws IOException {
         Path file = folder.resolve(format + "-stale-at" + stale);

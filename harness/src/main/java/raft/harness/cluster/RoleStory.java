@@ -30,7 +30,7 @@ public final class RoleStory {
                         .reversed();
         for (Transition role : roles) {
             if (!lines.isEmpty() && !role.value().endsWith("candidate")) {
-                break; // An earlier role does not explain the current one.
+                break; // Go back only through the candidacies that led to the current role.
             }
             lines.add(new Line(role.millis(), node + " " + words(role)));
             if (role.value().equals("leader")) {

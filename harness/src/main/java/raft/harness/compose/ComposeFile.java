@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The services of a Compose file: those that are tested, and those that they depend on.
+ * The services of a Compose file: the tested services and their dependencies.
  *
  * <p>Compose itself reads the file, so variables, anchors and included files work. {@link #forRun}
  * generates a new Compose file for each run. That file differs from the user's only where the lab

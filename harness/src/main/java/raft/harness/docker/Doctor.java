@@ -75,7 +75,7 @@ public final class Doctor {
      * @param name one word
      * @param needed whether a test on containers needs this check to pass
      * @param found what the check saw
-     * @param remedy a command or advice that fixes the problem, or "" if nothing needs fixing
+     * @param remedy a command or advice that fixes the problem, or ""
      */
     public record Finding(String name, State state, boolean needed, String found, String remedy) {}
 
@@ -172,7 +172,7 @@ public final class Doctor {
         }
     }
 
-    /** Checks the support for CPU, memory and disk limits, and the machine's memory and cores. */
+    /** Checks the machine's memory, its cores, and its support for CPU, memory and disk limits. */
     private void limits(Info info) {
         boolean second = "2".equals(info.getCGroupVersion());
         boolean quota = Boolean.TRUE.equals(info.getCpuCfsQuota());

@@ -35,8 +35,9 @@ import java.util.function.Consumer;
  * Clients that use etcd's JSON gateway, or another store with the same protocol. All of them share
  * one HTTP client, which never repeats a POST request.
  *
- * <p>A client asks only its own member, which forwards the request to the leader. A compare-and-set
- * is a transaction that compares the key's value, or checks that the key does not exist.
+ * <p>A client sends each request to one node. That node forwards writes to the leader. A
+ * compare-and-set is a transaction that compares the key's value, or checks that the key does not
+ * exist.
  */
 final class EtcdClients implements SystemClients {
     private static final JsonMapper JSON = JsonMapper.builder().build();

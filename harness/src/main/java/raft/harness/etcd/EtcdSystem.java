@@ -87,7 +87,7 @@ public final class EtcdSystem implements SystemUnderTest {
                         .map(e -> e.getKey() + "=" + url(e.getValue(), Placement.PEER_PORT))
                         .collect(Collectors.joining(","));
         // The status port is a second listener of the same server, so that status requests never
-        // wait for clients' connections.
+        // queue behind client connections.
         String clientUrls =
                 url("0.0.0.0", Placement.CLIENT_PORT) + "," + url("0.0.0.0", Placement.STATUS_PORT);
         return new Start(

@@ -3,7 +3,7 @@
  * gateway. antietcd, another store that speaks etcd's JSON protocol, is tested with the same client
  * code. This Java package is also an example of how to add another system.
  *
- * <p>This package must not depend on containers or our own node. Start reading at {@link
+ * <p>This package must not use the code for Docker or for our own node. Start reading at {@link
  * raft.harness.etcd.EtcdSystem}.
  */
 @NullMarked

@@ -22,7 +22,7 @@ public final class DamagedLogs {
     private final Predicate<String> isRepaired;
     private final TreeSet<String> damaged = new TreeSet<>();
 
-    /** Nodes whose log is being damaged now. They may look repaired until the damage is done. */
+    /** Nodes whose log is being damaged now. {@code isRepaired} may still be true for them. */
     private final TreeSet<String> underWay = new TreeSet<>();
 
     /**

@@ -321,8 +321,9 @@ public sealed interface FaultAction {
     }
 
     /**
-     * A node loses a synced part of its log, so only the other nodes can repair it. The fault is
-     * gone once the log is repaired. {@link DamagedLogs} decides whether a log may be damaged now.
+     * A node loses a synced part of its log, so only the other nodes can repair it. The damage can
+     * remain after the fault is healed. {@link DamagedLogs} decides whether a log may be damaged
+     * now.
      */
     sealed interface LogDamage extends Disk {}
 

@@ -31,7 +31,7 @@ public record FaultChoice(List<Request> requests) {
      * @param kinds the kinds from which a plan may choose
      * @param recipes the recipes from which a plan may choose
      * @param insisted if true, a run that skips every fault of this request ends with "not enough
-     *     evidence". This is false for "all", which means everything that the cluster supports
+     *     evidence". It is false for "all", because "all" asks only for what the cluster supports
      */
     public record Request(
             String label, Set<FaultKind> kinds, List<Recipe> recipes, boolean insisted) {
@@ -104,8 +104,9 @@ public record FaultChoice(List<Request> requests) {
     }
 
     /**
-     * Adds each recipe that is meant for programs ({@link Recipe#isForPrograms}), if its family was
-     * requested. The recipe becomes a request of its own, so that every plan contains it.
+     * Adds each recipe that is meant for runs with {@code --bin} ({@link Recipe#isForPrograms}), if
+     * its family was requested. The recipe becomes a request of its own, so that every plan
+     * contains it.
      */
     public FaultChoice forPrograms() {
         List<String> labels = requests.stream().map(Request::label).toList();

@@ -16,14 +16,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Every kind of fault. A kind is a pure function that turns the members, the leader, the committed
- * voters and the value of its {@link Parameter} into a {@link FaultAction}.
+ * Every kind of fault. A kind is a pure function that turns the members, the leader, the voters and
+ * the value of its {@link Parameter} into a {@link FaultAction}.
  *
  * <p>The fault plan stores a random order of the members. So a kind that picks random nodes picks
  * the same ones whenever the plan is replayed. Kinds that target the leader wait until a leader is
- * elected. A program under test may never report a leader; then these kinds use the first node of
- * the order. Minorities and majorities are counted among the committed voters if these are known.
- * In a partition, members that do not vote stay with the voters that were not selected.
+ * elected. If a program under test does not report its leader, these kinds use the first node of
+ * the order. Minorities and majorities refer to the voters of the committed configuration, if it is
+ * known.
  */
 // Error Prone wants immutable fields in an enum, and cannot see that the functions here are pure.
 @SuppressWarnings("ImmutableEnumChecker")
@@ -38,7 +38,7 @@ public enum FaultKind {
     PARTITION_MAJORITY(Family.PARTITION, Target.ANY, Among::majorityEachAlone),
     /** Two sides of equal size, or as equal as possible. */
     PARTITION_HALVES(Family.PARTITION, Target.ANY, among -> among.split(among.voterCount() / 2)),
-    /** Cuts off just under a third of the voters, but at least one. */
+    /** Cuts off fewer than a third of the voters, but at least one. */
     PARTITION_MINORITY_THIRD(
             Family.PARTITION,
             Target.ANY,
@@ -170,7 +170,7 @@ public enum FaultKind {
             Family.DISK, Target.ANY, among -> new FaultAction.LostWrites(among.first(), 0)),
     DISK_LOST_WRITES_LEADER(
             Family.DISK, Target.LEADER, among -> new FaultAction.LostWrites(among.first(), 0)),
-    /** All nodes at once, as when a rack loses power. Acknowledged writes must survive. */
+    /** All nodes lose power at the same time. Acknowledged writes must survive. */
     DISK_LOST_WRITES_ALL(
             Family.DISK, Target.ANY, among -> new FaultAction.LostWrites(among.order(), 0)),
     /** Like a power loss, but a part of the last write reached the disk. */
@@ -438,7 +438,7 @@ public enum FaultKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns all kinds of a family that a generated plan may use. */
+    /** Returns the kinds that a plan may use if the user names this family. */
     public static List<FaultKind> drawnOf(Family family) {
         return Stream.of(values())
                 .filter(kind -> kind.family == family && !kind.byNameOnly)

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * fault sometimes overlaps with a fault of another request. If a request has both single faults and
  * recipes, its first slot gets a single fault, and most of its later slots get a recipe. Faults
  * that target the leader are chosen more often than others, because isolating or pausing the leader
- * has exposed the most real bugs.
+ * has exposed more real bugs than other faults have.
  */
 public record FaultPlan(List<PlannedFault> faults) {
     public static final FaultPlan NONE = new FaultPlan(List.of());
@@ -35,7 +35,7 @@ public record FaultPlan(List<PlannedFault> faults) {
     private static final long SLOT_MILLIS = 9_000;
     private static final long WARM_UP_MILLIS = 2_000;
 
-    /** Share of a slot that a recipe gets. Waiting for triggers often makes the recipe longer. */
+    /** Share of a slot that a recipe gets. A recipe that waits for events often takes longer. */
     private static final long RECIPE_PERCENT = 85;
 
     public FaultPlan {
@@ -144,7 +144,7 @@ public record FaultPlan(List<PlannedFault> faults) {
      *
      * @param nodes all members and spare nodes
      * @param choice the faults that may be injected; if it is empty, the result is {@link #NONE}
-     * @param runMillis how long clients will work; the last fault ends before that
+     * @param runMillis how long clients will work; all faults are planned within this time
      */
     public static FaultPlan generate(
             long seed, List<String> nodes, FaultChoice choice, long runMillis) {

@@ -36,7 +36,7 @@ public final class FaultWords {
             if (sort.size() <= 2) {
                 lines.addAll(sort);
             } else {
-                lines.add(sort.getFirst() + "; and " + (sort.size() - 1) + " similar");
+                lines.add(sort.getFirst() + "; and " + (sort.size() - 1) + " similar lines");
             }
         }
         return lines;

@@ -37,7 +37,7 @@ public final class Findings {
 
     /**
      * Combines outcomes of healing. Nodes that had nothing to heal are ignored if other nodes were
-     * healed. For example, a node that was already dead was never paused.
+     * healed. For example, a pause fault skips a dead node, so that node needs no healing.
      */
     public static FaultOutcome gone(List<FaultOutcome> parts) {
         return provenBeside(Status.SKIPPED, parts);

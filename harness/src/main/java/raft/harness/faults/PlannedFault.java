@@ -14,12 +14,12 @@ import java.util.TreeMap;
  *
  * @param id unique in the plan, ≥ 1
  * @param target the node that the fault prefers when it picks its nodes
- * @param trigger the event that starts the fault
+ * @param trigger the event that starts the fault; {@link Trigger#TIME} for none
  * @param startMillis start time since the workload began; with a trigger, the earliest start
- * @param until the event that ends the fault
+ * @param until the event that ends the fault; {@link Trigger#TIME} for none
  * @param endMillis when the fault is healed, greater than startMillis; with {@code until}, the
  *     earliest end. If a trigger delays the start, the end is delayed by the same time
- * @param order the members in random order (see {@link FaultKind}); may also include the spare node
+ * @param order the random order in which the fault picks members; may also include the spare node
  *     ({@link FaultPlan#spareBeside})
  * @param parameters every parameter of the kind, by name
  */

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * A fixed sequence of faults. Some bugs need such a sequence, and random faults rarely form it.
  *
- * <p>A recipe becomes a few planned faults with targets and triggers. So the plan shows every step,
+ * <p>A recipe becomes a few planned faults with targets and triggers. So the plan shows all steps,
  * a replay repeats them, and users can write their own sequences.
  */
 // List.of returns a list that cannot change.
@@ -48,14 +48,16 @@ public enum Recipe {
      */
     PARTITION_LEADER_CHASE(Family.PARTITION, chase()),
 
-    /** A minority of followers is cut off and holds elections, while messages arrive twice. */
+    /**
+     * Messages arrive twice, while a minority without the leader is cut off and holds elections.
+     */
     PACKETS_DUPLICATE_VOTES(
             Family.PACKETS,
             step(FaultKind.PACKETS_DUPLICATE, "time", 0, "time", 100),
             step(FaultKind.PARTITION_MINORITY, Target.NOT_LEADER, "time", 0, "time", 100));
 
     /**
-     * One fault of a recipe. Start and end are percentages of the time that the recipe gets.
+     * One fault of a recipe. Its earliest start and end are percentages of the recipe's length.
      *
      * @param trigger the event that starts the fault; it may refer to another step by number,
      *     counting from 1
@@ -99,9 +101,9 @@ public enum Recipe {
     }
 
     /**
-     * Takes one follower away. Then a second follower leaves, returns and catches up. Finally the
-     * leader leaves, and the first follower returns. The next leader is the second follower, or a
-     * node that was never away.
+     * One follower fails. Then a second follower fails, returns and catches up. Finally the leader
+     * fails, and the first follower returns. The next leader is the second follower, or a node that
+     * never failed.
      *
      * <p>With three nodes, the second follower must win that election, because the first one lacks
      * entries.
@@ -132,8 +134,8 @@ public enum Recipe {
     }
 
     /**
-     * Returns whether this recipe looks for beginners' mistakes. A family includes such a recipe
-     * only in runs with {@code --bin}; see {@link FaultChoice#forPrograms}.
+     * Returns whether this recipe looks for beginners' mistakes. A family of faults includes such a
+     * recipe only in runs with {@code --bin}; see {@link FaultChoice#forPrograms}.
      */
     public boolean isForPrograms() {
         return this == PARTITION_LEADER_CHASE || this == PACKETS_DUPLICATE_VOTES;

@@ -101,7 +101,7 @@ public sealed interface Trigger {
         }
     }
 
-    /** Returns the trigger for a plan in which all ids are higher by {@code difference}. */
+    /** Adds {@code difference} to the id of the fault that the trigger waits for, if any. */
     static Trigger renumbered(Trigger trigger, long difference) {
         return trigger instanceof OfFault(long id, Stage stage)
                 ? new OfFault(id + difference, stage)

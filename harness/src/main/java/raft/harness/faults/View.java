@@ -30,7 +30,7 @@ public record View(
         behind = List.copyOf(behind);
     }
 
-    /** Creates the view of a cluster in which no node is away or behind. */
+    /** Creates a view in which no node is away or known to be behind. */
     public View(@Nullable String leader, List<String> voters) {
         this(leader, voters, Set.of(), List.of(), List.of());
     }

@@ -25,8 +25,9 @@ public record Gate(String name, boolean passed, String words) {
     private static final double RATE_SHARE_MIN = 0.5;
 
     /**
-     * Minimum share of operations that the system must have decided: they succeeded, or their
-     * comparison failed. Below this share, the run hardly shows how the system behaves.
+     * Minimum share of operations that the system must have decided. An operation is decided if it
+     * succeeded, or if it is a compare-and-set that found another value. Below this share, the run
+     * hardly shows how the system behaves.
      *
      * <p>Generated fault plans leave some time without faults. With such plans, correct systems
      * have always decided at least 40 % of the operations. If a plan prevents a majority nearly all
@@ -51,12 +52,12 @@ public record Gate(String name, boolean passed, String words) {
      * Judges a finished run.
      *
      * @param functions kinds of operations. Each must have succeeded at least once, and a minimum
-     *     share of each must have received a definite answer.
+     *     share of each must have returned a result.
      * @param planGiven whether the user chose the fault plan. If so, each of its faults must have
      *     started.
-     * @param choice the requested kinds of faults. The lab must have seen each kind take effect at
-     *     least once. If the user chose "all", the cluster may skip a kind. The lab must also have
-     *     seen every fault end.
+     * @param choice the requested kinds, families and recipes of faults. The lab must have seen
+     *     each take effect at least once. If the user chose "all", the cluster may skip some. The
+     *     lab must also have seen every fault end.
      * @param ratePerSecond the requested rate, or 0 to skip the gates for rate and overlap
      * @param concurrency number of client processes; a single one cannot overlap with another
      * @param nodeCount number of nodes; with a single one the leader cannot change
@@ -148,7 +149,7 @@ public record Gate(String name, boolean passed, String words) {
                         : words
                                 + String.format(
                                         "; only %d of the %d operations before the final phase"
-                                                + " got a definite answer, but %.0f %% are"
+                                                + " returned a result, but %.0f %% are"
                                                 + " required",
                                         decided, asked, DECIDED_SHARE_MIN * 100));
     }

@@ -10,8 +10,7 @@ import java.util.List;
  * What one judge says about a run. The checker is a judge, and so are the rules of Raft, the
  * comparison of final states, the checks for enough evidence ({@link Gate}) and the harness itself.
  *
- * @param rule name of the rule that was broken or could not be judged, for example "terms (§5.1)".
- *     Two runs fail in the same way if they break the same rule
+ * @param rule name of the rule that was broken or could not be judged, for example "terms (§5.1)"
  * @param words what happened, as text for the user; "" if valid
  * @param millis when it happened, on the clock of {@link Transition#millis}; -1 if unknown
  */

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Searches the nodes' logs for crashes and for lines that match given patterns. */
+/** Searches the nodes' log files for crashes and for lines that match given patterns. */
 public final class NodeLogs {
     /**
      * Matches the first line of a crash report from our node or from a program in Java, Go, Rust,

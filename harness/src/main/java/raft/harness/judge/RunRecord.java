@@ -36,7 +36,7 @@ public final class RunRecord {
         public final @Nullable String leaderBefore;
         public final long termBefore;
 
-        /** Whether a working cluster must elect another leader while this fault lasts. */
+        /** Whether a correct cluster must elect another leader while this fault lasts. */
         final boolean mustElect;
 
         public final long askedNanos;
@@ -46,8 +46,8 @@ public final class RunRecord {
         public long termAtHeal;
 
         /**
-         * Longest time without a success, from the fault's start to the first success after its
-         * end.
+         * Longest time without a successful operation, from the fault's start to the first success
+         * after its end.
          */
         public long longestUnavailableNanos;
 
@@ -154,7 +154,7 @@ public final class RunRecord {
     public void invoked(String f, int outstandingCount) {
         countOne(f, Type.INVOKE);
         if (workloadNanos > 0) {
-            return; // The final reads all start at once, so they say nothing about the workload.
+            return; // The workload is over, so this is one of the reads at the end of the run.
         }
         workloadInvokedCount++;
         workloadCounts.merge(f, 1L, Long::sum);
@@ -234,7 +234,7 @@ public final class RunRecord {
     }
 
     /**
-     * @param mustElect whether a working cluster must elect another leader while the fault lasts
+     * @param mustElect whether a correct cluster must elect another leader while the fault lasts
      */
     public void faultAsked(
             PlannedFault planned,
@@ -392,7 +392,7 @@ public final class RunRecord {
         return workloadInvokedCount == 0 ? 0 : (double) overlappedCount / workloadInvokedCount;
     }
 
-    /** Returns the longest time without a success. */
+    /** Returns the longest time without a successful operation. */
     public long longestUnavailableNanos() {
         return longestUnavailableNanos;
     }

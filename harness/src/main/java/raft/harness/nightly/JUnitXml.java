@@ -12,9 +12,9 @@ import java.util.stream.Stream;
  *
  * <p>Each combination of workload, faults and cluster ({@link Cell}) is one test case. It has the
  * same name every night, so that CI can show its history. The test case reports the combination's
- * worst result of the night. A violation becomes a JUnit failure, and a harness error a JUnit
- * error. A combination counts as skipped if it was not tested, its verdict is unknown, or it has
- * too little evidence.
+ * worst result of the night: a JUnit failure for a violation, or a JUnit error for a harness error.
+ * A combination counts as skipped if it was not tested, its verdict is unknown, or it has too
+ * little evidence.
  */
 final class JUnitXml {
     private JUnitXml() {}

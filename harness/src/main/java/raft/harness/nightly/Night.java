@@ -40,7 +40,7 @@ public final class Night {
     @FunctionalInterface
     public interface Launcher {
         /**
-         * Waits until the command ends, and kills it after the time limit.
+         * Runs the command and waits for it. Kills it if it exceeds the time limit.
          *
          * @param arguments such as "test", "--seed", "5"
          * @param log receives the command's standard error
@@ -118,7 +118,7 @@ public final class Night {
      * Starts a night, or resumes one that was interrupted.
      *
      * @param root the folder of all runs
-     * @param fresh always starts a new night, even if one with the same options was interrupted
+     * @param fresh whether to start a new night even if one with the same options was interrupted
      * @return the summary; {@link NightSummary#finished} is false if the observer stopped the night
      * @throws IOException if the night's folder cannot be written
      */
@@ -245,7 +245,7 @@ public final class Night {
                 JsonNode node = NightFolder.JSON.readTree(line);
                 found = node.isObject() && node.has("verdict") ? node : found;
             } catch (JacksonException e) {
-                // This line is other output. Each result is a JSON object on one line.
+                // This line is not a result. A result is a JSON object on one line.
             }
         }
         return found;
@@ -268,7 +268,7 @@ public final class Night {
         if (options.scoreMillis() <= 0 || observer.stopRequested()) {
             return;
         }
-        starts("detection score in the simulation", options.scoreMillis() / 1e3);
+        starts("score of planted bugs in the simulation", options.scoreMillis() / 1e3);
         try {
             Finished ended =
                     launcher.launch(
@@ -289,12 +289,12 @@ public final class Night {
                         };
             } else {
                 results.problems.add(
-                        "The detection score is missing: 'sim score' ended with status "
+                        "The score of planted bugs is missing: 'sim score' ended with status "
                                 + ended.exitStatus()
                                 + ".");
             }
         } catch (IOException e) {
-            results.problems.add("The detection score is missing: " + e.getMessage());
+            results.problems.add("The score of planted bugs is missing: " + e.getMessage());
         }
     }
 }

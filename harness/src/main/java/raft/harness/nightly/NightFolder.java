@@ -174,8 +174,8 @@ public final class NightFolder {
     }
 
     /**
-     * Returns the finished tests. If a kill truncated the line of a test, the line is ignored and
-     * the test runs again.
+     * Returns the finished tests. A truncated line in progress.jsonl is ignored, so its test runs
+     * again.
      */
     List<NightRun> done() throws IOException {
         Path file = path.resolve("progress.jsonl");
@@ -183,7 +183,7 @@ public final class NightFolder {
         if (!Files.exists(file)) {
             return runs;
         }
-        // Decodes leniently, because a kill may truncate a character.
+        // Decodes leniently, because a truncated line may end in the middle of a character.
         String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         for (String line : text.lines().toList()) {
             try {
@@ -195,7 +195,7 @@ public final class NightFolder {
         return runs;
     }
 
-    /** Adds the line break that is missing if a kill truncated the last line. */
+    /** Adds the missing line break if the last line is truncated. */
     private static void endLastLine(Path progress) throws IOException {
         byte[] bytes = Files.exists(progress) ? Files.readAllBytes(progress) : new byte[0];
         if (bytes.length > 0 && bytes[bytes.length - 1] != '\n') {

@@ -35,8 +35,8 @@ public final class NightMerge {
      *
      * @param root the folder of all runs
      * @param tests receives each test
-     * @throws IllegalArgumentException with a sentence for the user if these are not the shards of
-     *     one night
+     * @throws IllegalArgumentException with a sentence for the user if {@code parts} are not the
+     *     shards of one night
      */
     public static NightSummary merge(Path root, ShardFolders parts, Consumer<NightRun> tests)
             throws IOException {
@@ -72,7 +72,7 @@ public final class NightMerge {
         results.missing.addAll(missing);
         results.score = score;
         if (whole.scoreMillis() > 0 && score[1] == 0) {
-            results.problems.add("The detection score is missing: no shard has measured it.");
+            results.problems.add("The score of planted bugs is missing: no shard has measured it.");
         }
         return results.save(true, null);
     }

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param matrix all combinations of workload, faults, cluster and node count, including those that
  *     other machines test
- * @param budgetMillis no further combination is tested once all tests together have taken this long
+ * @param budgetMillis time for all tests together; when it is used up, no more combinations start
  * @param timeMillis how long clients send requests in each test
  * @param rate operations started per second
  * @param seed seed of the night; 0 derives one from the start time

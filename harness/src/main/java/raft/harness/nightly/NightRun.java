@@ -84,7 +84,7 @@ public record NightRun(
     }
 
     /**
-     * Returns the command that explains a test. If the test has no folder, the command prints the
+     * Returns the command that explains a test. If there is no run folder, the command prints the
      * test's log.
      */
     static String explain(String run, Path log) {

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The results of a night, saved in summary.json and compared with later nights.
+ * The results of a nightly run (a "night"), saved in summary.json and compared with later nights.
  *
  * <p>A night tests a matrix: all combinations of workload, faults and cluster ({@link Cell}). It
  * also tests canaries: planted bugs that the lab must find.
@@ -30,16 +30,18 @@ import java.util.stream.Stream;
  * @param secondsForAll estimated time to test each combination once
  * @param newFailures number of failures that no earlier night had; see {@link Finding}
  * @param knownFailures number of failures that an earlier night had too
- * @param runs number of tests; this and all further numbers leave out the canaries
+ * @param runs number of tests. Canaries do not count as tests in any of these numbers
  * @param counts number of tests with each verdict
  * @param flakeRate share of tests whose verdict differs from the most frequent verdict of their
  *     combination
  * @param canary "found" if all canaries were found, "missed" if one was missed in all of its tries,
  *     "pending" if one still has tries left, "none" if there were none
  * @param score number of planted bugs caught in the simulation, out of {@code scoreOf}; both are 0
- *     if this was skipped
- * @param throughput median of successes per second, for each kind of cluster
- * @param unavailableMillis median of the longest time without a success, for each kind of cluster
+ *     if the score was not measured
+ * @param throughput successful operations per second: the median of the tests on each kind of
+ *     cluster
+ * @param unavailableMillis longest time without a successful operation: the median of the tests on
+ *     each kind of cluster
  * @param missing if the night was split into shards, the shards whose results are missing or
  *     incomplete
  * @param problems what went wrong with the testing itself, for example a missed canary
@@ -153,7 +155,7 @@ public record NightSummary(
         if (!isSmallPart(tested, combinations) || tested == 0) {
             return "";
         }
-        return "Most combinations are untested. Testing all takes about "
+        return "Most combinations are untested. Testing all of them takes about "
                 + duration(secondsForAll)
                 + "; see --budget.";
     }

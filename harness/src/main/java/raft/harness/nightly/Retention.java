@@ -14,10 +14,9 @@ import java.util.List;
  * <p>A canary is a test with a planted bug, which the lab must find. A cell is one combination of
  * workload, faults and cluster.
  *
- * <p>All canaries, and all tests that were not valid, are always kept completely. The first valid
- * test of each cell also stays complete; the other valid tests lose their history, node logs and
- * report. When a night is old, the folders of its valid tests are deleted, except those of
- * canaries.
+ * <p>All canaries, and all tests that were not valid, are always kept completely. Any other test
+ * loses its history, node logs and report when it ends, unless it is the first valid test of its
+ * cell. Later, {@link #thinOldNights} deletes all valid tests except canaries.
  */
 public final class Retention {
     private static final List<String> THIN =

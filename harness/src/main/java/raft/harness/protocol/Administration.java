@@ -58,7 +58,7 @@ public final class Administration {
 
     /**
      * @param credentials TLS credentials, or null to connect without TLS
-     * @param peerAddresses host:port of each node
+     * @param peerAddresses the host:port at which other nodes reach each node
      * @param members the initial voters
      */
     public Administration(
@@ -238,7 +238,7 @@ public final class Administration {
     private FaultOutcome takeOut(String node, List<String> before) {
         changed = true;
         Said said = askLeader(new Request.Admin.Remove(node));
-        // Without an answer the node may still have been removed, so check the voters.
+        // Even if the leader did not answer, it may have removed the node. So check the voters.
         if (said.refusal != null) {
             return said.outcome();
         }

@@ -238,7 +238,7 @@ final class ClientLane implements NodeLink.Owner {
     private void send(Pending op, NodeLink link) throws IOException {
         op.requestId = ++lastRequestId;
         link.send(ClientCodec.encodeCall(op.requestId, op.conversation.request()));
-        // Set it only now: if send throws, the node never got the whole request.
+        // Set the flag only now: if send throws, the node never got the whole request.
         op.sent = true;
     }
 
@@ -296,7 +296,7 @@ final class ClientLane implements NodeLink.Owner {
         }
     }
 
-    /** Returns the node {@code steps} places after this one in name order, wrapping around. */
+    /** Returns the node {@code steps} places after {@code node} in name order, wrapping around. */
     private String after(String node, int steps) {
         List<String> sorted = nodes.keySet().stream().sorted().toList();
         return sorted.get((sorted.indexOf(node) + steps) % sorted.size());
@@ -314,7 +314,7 @@ final class ClientLane implements NodeLink.Owner {
     }
 
     /**
-     * Closes the connection that an operation waited for, because a late reply could be mistaken
+     * Closes the connection of an attempt that timed out, because a late reply could be mistaken
      * for the reply to the next request. A handshake in progress may continue for up to {@link
      * #HANDSHAKE_NANOS_MAX}, so that the next operation can use the connection. Otherwise no client
      * could ever connect on an overloaded machine.

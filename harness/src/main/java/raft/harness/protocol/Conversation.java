@@ -11,11 +11,10 @@ import raft.harness.workload.Retry;
 
 /**
  * Runs one operation as a series of attempts. This class decides which request to send next, and
- * how the operation ended. All kinds of clusters use it; it needs neither connections nor a clock.
+ * how the operation ended. It needs neither connections nor a clock, so the simulation uses it too.
  *
  * <p>If a write attempt ends without an answer, only the answer to a retry in the same session can
- * tell whether the write happened. If a later attempt is refused, that says nothing about the
- * earlier one.
+ * tell whether the write happened. Most refusals of a retry say nothing about the earlier attempt.
  */
 public final class Conversation {
     /**

@@ -183,7 +183,7 @@ final class NodeLink {
         }
     }
 
-    /** Performs the TLS handshake. Without TLS it is done at once. */
+    /** Performs the TLS handshake, if the link uses TLS. Then sends the client's hello. */
     private void shakeHands() throws IOException {
         state = State.SHAKING_HANDS;
         if (!wire.shakeHands()) {

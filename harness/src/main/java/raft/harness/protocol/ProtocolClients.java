@@ -77,7 +77,7 @@ public final class ProtocolClients implements SystemClients {
      *     contain the node's name
      * @param nowNanos the run's monotonic clock; any thread may call it
      * @param sink receives the completions
-     * @throws UncheckedIOException if the system cannot open a selector
+     * @throws UncheckedIOException if a selector cannot be opened
      */
     public ProtocolClients(
             Map<String, InetSocketAddress> nodes,

@@ -83,8 +83,8 @@ public final class StatusProbe implements AutoCloseable {
     }
 
     /**
-     * Asks all nodes at once. The result is sorted by name. The future always completes normally
-     * within the timeout.
+     * Asks all nodes at once. The result is sorted by node name. The future always completes
+     * normally within the timeout.
      */
     public CompletableFuture<List<NodeStatus>> askAll(long timeoutMillis) {
         List<CompletableFuture<NodeStatus>> answers = new ArrayList<>();
@@ -119,8 +119,8 @@ public final class StatusProbe implements AutoCloseable {
     }
 
     /**
-     * Reads a part of every node's log. The result is sorted by name. The future always completes
-     * normally within the timeout.
+     * Reads a part of every node's log. The result is sorted by node name. The future always
+     * completes normally within the timeout.
      */
     public CompletableFuture<List<LogWindow>> logsOfAll(
             long fromIndex, int count, long timeoutMillis) {
@@ -315,7 +315,7 @@ public final class StatusProbe implements AutoCloseable {
         return ask(node, timeoutMillis).join();
     }
 
-    /** Whether a node answers and reports no log entries that are still lost to disk damage. */
+    /** Whether a node answers and reports that its Raft log needs no repair. */
     public boolean isRepaired(String node, long timeoutMillis) {
         NodeStatus status = askNow(node, timeoutMillis);
         return status.reachable()

@@ -31,9 +31,9 @@ public final class Translation {
     public record Learnt(Ending ending, @Nullable Value value) {}
 
     /**
-     * Returns the request for an operation. An operation goes to a versioned register (one that
-     * counts its writes) if its value has the form [version, value], or [version, [expected, new]]
-     * for a compare-and-set.
+     * Returns the request for an operation. A read or write of [version, value] goes to a versioned
+     * register (one that counts its writes). So does a compare-and-set of [version, [expected,
+     * new]].
      *
      * @throws IllegalArgumentException if the protocol has no such request
      */
@@ -208,7 +208,7 @@ public final class Translation {
     private static Bytes present(Value value) {
         Bytes bytes = bytes(value);
         if (bytes == null) {
-            throw new IllegalArgumentException("nil cannot be written, only deleted");
+            throw new IllegalArgumentException("this operation needs a value other than nil");
         }
         return bytes;
     }

@@ -101,7 +101,8 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
     /**
      * What the cluster was doing at the time of the failure.
      *
-     * @param situation why {@link Failure#node} went wrong, or "" if it is unknown
+     * @param situation the role of {@link Failure#node} and the fault that affected it; "" if both
+     *     are unknown
      * @param surroundings the leaders and the active faults, one sentence each
      */
     public record Context(String situation, List<String> surroundings) {}
@@ -120,7 +121,8 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
     }
 
     /**
-     * Returns the last messages before this failure, one line each; none if they were not recorded.
+     * Returns the last messages between nodes before this failure, one line each. The list is empty
+     * if messages were not recorded.
      */
     public List<String> lastMessages(RunFiles run, HistoryIndex history) {
         List<String> nodes = history.header().nodes();

@@ -273,8 +273,8 @@ record NodeLane(
 
         /**
          * Combines what the node reported with what the harness saw. The harness's status samples
-         * show whether the node answered. The role in a sample is used only until the node reports
-         * a role itself.
+         * show whether the node answered. The role in a sample is used only if the node has not
+         * reported a role since it was last down.
          */
         private List<Role> roles(List<Change> changes) {
             List<Role> roles = new ArrayList<>();

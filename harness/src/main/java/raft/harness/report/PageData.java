@@ -21,15 +21,12 @@ import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The data that a run's page draws from. Operations are stored in columns, so that a page with
+ * The data for a run's HTML report page. Operations are stored in columns, so that a page with
  * 100,000 operations stays small and opens quickly. Times in the JSON are microseconds since the
  * start of the run.
  */
 final class PageData {
-    /**
-     * More operations would make the page slow to open. A page shows only a part of a longer
-     * history.
-     */
+    /** Maximum number of operations on a page. More would make the page slow to open. */
     static final int OPERATIONS_MAX = 400_000;
 
     private final HistoryIndex history;

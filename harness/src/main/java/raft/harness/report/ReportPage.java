@@ -598,7 +598,7 @@ public final class ReportPage {
         String command =
                 run.results().path("repeat").asString(run.test().path("repeat").asString(""));
         if (command.isEmpty()) {
-            out.append("<p class=\"muted\">The command is not known.</p>");
+            out.append("<p class=\"muted\">The run's command was not recorded.</p>");
         } else {
             command(out, command);
             if (Files.exists(run.folder().resolve("plan.json"))) {

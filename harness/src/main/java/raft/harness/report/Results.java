@@ -23,8 +23,8 @@ import java.util.Map;
  * @param explanation which operations contradict each other; null unless there is a violation
  * @param counterexample the smallest impossible part of the history that was found, as history
  *     lines; null unless there is a violation
- * @param reasons the other reasons for the verdict: broken rules, errors, and why the check gave
- *     up. The checks for enough evidence are in {@code gates}
+ * @param reasons the other reasons for the verdict: broken rules, errors, and why the checker gave
+ *     up. The conditions for enough evidence are in {@code gates}
  * @param brokenRules broken rules other than linearizability, with their times
  * @param linearizability the checker's own verdict, before the gates are applied: "valid",
  *     "violation", "unknown" or "not-checked"

@@ -187,7 +187,7 @@ public final class RunFiles {
         }
     }
 
-    /** Returns whether a folder's name has the form of a run's name: start time, then seed. */
+    /** Returns whether a folder's name begins with a start time, as a run's name does. */
     static boolean isDated(String name) {
         return DATED.matcher(name).matches();
     }

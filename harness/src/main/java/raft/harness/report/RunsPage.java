@@ -166,6 +166,6 @@ public final class RunsPage {
         }
         return List.of(
                 new Page.Chart("Successes per second", times, throughput),
-                new Page.Chart("Longest time without a success, s", times, gaps));
+                new Page.Chart("Longest time without a success (in s)", times, gaps));
     }
 }

@@ -47,7 +47,8 @@ final class Situation {
     /**
      * Describes the situation of a node.
      *
-     * @return "" if the run recorded no leader up to that time and no fault that hindered the node
+     * @return "" if the run recorded no leader up to {@code nanos} and no fault that hindered the
+     *     node
      */
     static String of(List<NodeLane> lanes, List<FaultSpan> faults, String node, long nanos) {
         Situation situation = new Situation(lanes, faults);

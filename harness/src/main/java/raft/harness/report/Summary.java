@@ -73,7 +73,7 @@ public final class Summary {
                             "from",
                             "to",
                             "proven",
-                            "gone",
+                            "healed",
                             "outage",
                             "recovery"));
             for (Results.FaultResult fault : results.faults()) {
@@ -109,7 +109,7 @@ public final class Summary {
         long recoveryMillis = results.availability().recoveryMillis();
         if (recoveryMillis >= 0) {
             lines.add("  first success " + seconds(recoveryMillis) + " after the last heal");
-        } else if (results.reasons().isEmpty() // Otherwise the run may have ended early.
+        } else if (results.reasons().isEmpty() // A run with problems may have ended early.
                 && results.faults().stream().noneMatch(fault -> fault.healed().equals("never"))) {
             lines.add("  no success after the last heal");
         }

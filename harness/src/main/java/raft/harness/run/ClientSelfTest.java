@@ -248,7 +248,7 @@ final class ClientSelfTest {
                                 + f
                                 + " succeeded within "
                                 + READY_NANOS / 1_000_000_000
-                                + " s, without any fault; the last error was: "
+                                + " s, with no fault active; the last error was: "
                                 + ended.error());
             }
             pause();

@@ -71,8 +71,8 @@ final class ClusterState {
     }
 
     /**
-     * Returns whether a fault that needs the leader must wait for one. It does not wait if the
-     * nodes report no terms, because such nodes report no leader either.
+     * Returns whether a fault that needs the leader must wait until a leader is known. Nodes that
+     * report no terms never report a leader, so the fault does not wait for them.
      */
     boolean awaitsLeader() {
         return leader == null && (seesTerms() || !wasObserved);
@@ -120,8 +120,8 @@ final class ClusterState {
     // ---- Events ----
 
     /**
-     * Returns the current term or count that a trigger watches, for a later call of {@link
-     * #happened}.
+     * Returns the current value that a trigger watches: a term or a count. Pass it to {@link
+     * #happened} later.
      */
     long mark(Trigger trigger) {
         return switch (trigger) {

@@ -39,7 +39,7 @@ import java.util.function.Consumer;
  * Measures how many operations per second the harness itself can handle.
  *
  * <p>It runs the whole path (workload, interpreter, history on disk, protocol over loopback)
- * against a server that answers immediately. If a real cluster is much slower than that, the
+ * against a server that answers immediately. If a real cluster is much slower than this server, the
  * cluster is the limit, not the harness.
  */
 public final class HarnessBench {

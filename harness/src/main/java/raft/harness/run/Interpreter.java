@@ -175,8 +175,8 @@ public final class Interpreter {
     private long postponedMillis;
 
     /**
-     * When the last fault was healed; -1 if a write has succeeded since then. A cas that found
-     * another value counts as a success.
+     * When the last fault was healed; -1 if a write has succeeded since then. A compare-and-set
+     * whose comparison failed counts as a success.
      */
     private long recoveringSinceNanos = -1;
 
@@ -529,7 +529,7 @@ public final class Interpreter {
     }
 
     /**
-     * Returns whether a fault is due to start or end, but still waits for a trigger or a leader.
+     * Returns whether a fault is past its planned start or end, and waits for an event or a leader.
      */
     private boolean awaitsEvent() {
         long nowMillis = now() / 1_000_000;
@@ -626,7 +626,7 @@ public final class Interpreter {
 
     /**
      * Returns whether a fault may start. It waits for its trigger. If it targets the leader, it
-     * also waits until there is a leader, or it would hit a follower.
+     * also waits until a leader is known, so that it does not hit a follower.
      */
     private boolean isTriggered(PlannedFault fault, long mark) {
         return state.happened(fault.trigger(), mark)

@@ -81,7 +81,7 @@ public final class PlanFile {
                 members.remove(FaultPlan.spareBeside(nodes));
                 if (!members.containsAll(nodes) || members.size() != nodes.size()) {
                     throw new IllegalArgumentException(
-                            "its order is "
+                            "its field 'order' is "
                                     + fault.order()
                                     + ", but the cluster's nodes are "
                                     + nodes);

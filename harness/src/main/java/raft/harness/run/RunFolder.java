@@ -18,7 +18,7 @@ import java.time.format.DateTimeFormatter;
 /**
  * The folder of a run: {@code <root>/<name>/<UTC time>-<seed>/}.
  *
- * <p>It contains test.json, plan.json, history.jsonl, nodes/ and results.json. {@code
+ * <p>A test's folder contains test.json, plan.json, history.jsonl, nodes/ and results.json. {@code
  * <root>/latest} links to the newest run. JSON files are replaced atomically.
  */
 public final class RunFolder {

@@ -288,9 +288,8 @@ public final class TestRun {
     }
 
     /**
-     * Generates the plan. Faults that this cluster does not support are reported and left out. If
-     * the user asked for such a fault by name, it stays in the plan, so that the run shows it as
-     * skipped.
+     * Generates the plan. Faults that this cluster does not support are left out. If the user asked
+     * for such a fault by name, it stays in the plan, so that the run shows it as skipped.
      */
     private void drawPlan(Cluster cluster) throws IOException {
         Set<FaultKind> aimed = FaultKind.forLeader();
@@ -321,7 +320,8 @@ public final class TestRun {
 
     /**
      * Tests the client of another system, so that the system is not blamed for a bug in the client.
-     * Our own client has its own tests, and programs under test use the lab's client.
+     * Our node and the user's programs are tested with the lab's clients, which have their own
+     * tests.
      */
     private boolean clientIsRight(Cluster cluster) throws InterruptedException {
         if (parameters.system().equals(OUR_PROTOCOL) || parameters.cluster().equals(PROGRAMS)) {
@@ -534,8 +534,8 @@ public final class TestRun {
             judgments.add(states.judgment());
         }
         if (parameters.cluster().equals(PROGRAMS)) {
-            // A stuck cluster is a violation. Damaged disks could excuse it, but no fault damages
-            // the disks of programs.
+            // A stuck cluster is a violation. A cluster with damaged disks may have to stop, but no
+            // fault damages the disks of programs.
             judgments.add(record.liveness());
             return; // No need to search the logs: the cluster has reported the crashes.
         }

@@ -33,8 +33,8 @@ final class TransitionWatch implements AutoCloseable {
     private long newestCommitIndex;
 
     /**
-     * When the most recently processed batch of changes was requested. The changes in the next
-     * batch happened after this time.
+     * Time of the last request whose answer has been processed. The changes in the next answer
+     * happened after this time.
      */
     private long takenNanos;
 

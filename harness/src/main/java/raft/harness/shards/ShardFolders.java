@@ -21,12 +21,12 @@ public final class ShardFolders implements AutoCloseable {
 
     private final List<Path> parts;
 
-    /** Temporary folder for results that are unpacked from job logs. */
+    /** Temporary folder for results that are unpacked from the logs of remote jobs. */
     private final Path unpacked;
 
     /**
-     * @param parts folders that contain results at any depth, or job logs that contain packed
-     *     results (see {@link Parcel})
+     * @param parts folders with results in them or in their subfolders, or logs of remote jobs that
+     *     contain packed results (see {@link Parcel})
      */
     public ShardFolders(List<Path> parts) throws IOException {
         this.parts = parts;
@@ -36,7 +36,8 @@ public final class ShardFolders implements AutoCloseable {
     /**
      * Returns all folders that contain a file with this name, sorted by folder name.
      *
-     * @throws IllegalArgumentException with a sentence for the user if a part has no results
+     * @throws IllegalArgumentException with a sentence for the user if one of the given folders or
+     *     logs has no such file
      */
     public List<Path> with(String fileName) throws IOException {
         List<Path> found = new ArrayList<>();
@@ -92,7 +93,7 @@ public final class ShardFolders implements AutoCloseable {
      *
      * @param options options of the first folder, without the shard's number
      * @param others options of the other folder
-     * @throws IllegalArgumentException with a sentence for the user if they are not
+     * @throws IllegalArgumentException with a sentence for the user if the options differ
      */
     public static void checkSame(Path one, Object options, Path other, Object others) {
         JsonNode mine = JsonMapper.shared().valueToTree(options);

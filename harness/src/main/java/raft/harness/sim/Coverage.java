@@ -159,7 +159,7 @@ public final class Coverage {
         lines.add(
                 String.format(
                         Locale.ROOT,
-                        "coverage: %d of %d cells (role, message, term, logs, disk)",
+                        "coverage: %d of %d combinations of role, message, term, logs and disk",
                         reachedCellCount(),
                         cellCount()));
         lines.add(

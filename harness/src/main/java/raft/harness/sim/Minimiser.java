@@ -17,8 +17,8 @@ import java.util.function.UnaryOperator;
  * Minimises a failing scenario by delta debugging (Zeller, Hildebrandt 2002).
  *
  * <p>It removes faults, random disturbances (such as lost messages), operations and nodes. It also
- * shortens the remaining faults and the run. It keeps each change after which the same rule still
- * breaks.
+ * shortens the remaining faults and the run. It keeps a change only if the run still fails in the
+ * same way.
  */
 public final class Minimiser {
     private static final long SHORTEST_NANOS = 200_000_000L;
@@ -30,9 +30,9 @@ public final class Minimiser {
     private final Consumer<Scenario> progress;
 
     /**
-     * @param failure the failure to keep: the minimised run must break the same rule. A run ends
-     *     with a liveness check, which the shell cannot step through. So an earlier failure must
-     *     not move into that check.
+     * @param failure the original failure. The minimised run must break the same rule. If the
+     *     original run failed before the final liveness check, the minimised run must too, because
+     *     the shell cannot step through that check.
      * @param seconds maximum real time to spend
      * @param progress receives each smaller scenario that still fails
      */

@@ -119,8 +119,8 @@ public final class NodeCode {
     }
 
     /**
-     * Returns true unless there is a planted bug whose class the simulator has not loaded. Call
-     * this after the first run, because classes are loaded when they are used.
+     * Returns whether the simulator has loaded the class with the planted bug; true if there is no
+     * bug. Call this after the first run, because classes are loaded when they are used.
      */
     boolean isSimulated() {
         return plant == null || plant.isLoaded.getAsBoolean();

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
  * Measures the detection score: how many planted bugs the simulator finds.
  *
  * <p>Each planted bug runs with one seed after another until it is detected or the seeds or the
- * time run out. Benign edits, which keep the node correct, also run with many seeds; a report about
- * one is a false alarm. "Edit" means a planted bug or a benign edit.
+ * time run out. Benign edits, which keep the node correct, also run with many seeds; detecting one
+ * of them is a false alarm. "Edit" means a planted bug or a benign edit.
  */
 public final class Score {
     private static final long RUN_MILLIS = 60_000;
@@ -191,7 +191,7 @@ public final class Score {
             service.add(
                     Service.waits(count, result.faults()),
                     rightWaits.computeIfAbsent((long) count, Score::rightWaits));
-            // All edits share the correct node's runs, so that time does not count for this edit.
+            // Do not count the time of the correct node's run, because all edits share that run.
             start += cpuNanos() - before;
             Service.Worse worse = count % COMPARED_EVERY_SEEDS == 0 ? service.worse() : null;
             if (worse != null) {

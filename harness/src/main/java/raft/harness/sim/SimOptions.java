@@ -280,7 +280,7 @@ public record SimOptions(
 
     /**
      * Skews a uniform random number below {@code bound} towards small values: a fifth of the
-     * results are in the lowest hundredth.
+     * results are below {@code bound / 100}.
      */
     private static long rather(long even, long bound) {
         return even * even / bound * even / bound;
@@ -295,9 +295,9 @@ public record SimOptions(
                 + network.maxNanos / MICRO
                 + " us, slow "
                 + network.slowPermille
-                + "/1000 up to "
+                + "/1000 (up to "
                 + network.slowMaxNanos / MILLI
-                + " ms, loss "
+                + " ms), loss "
                 + network.lossPermille
                 + "/1000, duplicates "
                 + network.duplicatePermille
@@ -305,17 +305,17 @@ public record SimOptions(
                 + disk.fsyncMaxNanos / MILLI
                 + " ms, slow "
                 + disk.slowPermille
-                + "/1000 up to "
+                + "/1000 (up to "
                 + disk.slowMaxNanos / MILLI
-                + " ms, power loss "
+                + " ms), power loss in "
                 + disk.powerLossPercent
-                + " %, bit rot "
+                + " % of kills, bit rot in "
                 + disk.rotPercent
-                + " %; hiccups "
+                + " % of restarts; hiccups "
                 + process.hiccupPermille
-                + "/1000 up to "
+                + "/1000 (up to "
                 + process.hiccupMaxNanos / MILLI
-                + " ms, clock drift "
+                + " ms), clock drift "
                 + process.driftPpmMax
                 + " ppm; "
                 + upkeep.spareCount
@@ -392,7 +392,7 @@ public record SimOptions(
         return with(other, disk, process, upkeep);
     }
 
-    /** Returns these options with other snapshots, spare nodes, leases and operators. */
+    /** Returns these options with another {@link Upkeep}. */
     public SimOptions withUpkeep(Upkeep other) {
         return with(network, disk, process, other);
     }

@@ -22,7 +22,7 @@ public enum Sometimes {
     LONG_SUFFIX_TRUNCATED("a node truncated ten entries or more at once"),
     EARLIER_TERM_COMMITTED("a leader committed an entry from an earlier term (Figure 8)"),
     ENTRIES_IN_FLIGHT_AT_ONCE("several messages with entries were in flight to one follower"),
-    FSYNC_OUTLIVED_TERM("an fsync ended after the term in which it began"),
+    FSYNC_OUTLIVED_TERM("a node's term changed during an fsync"),
     COMMIT_BEFORE_OWN_FSYNC("a leader committed before its own disk had the entry"),
     READ_BEFORE_OWN_COMMIT("a new leader was asked to read before its first commit"),
     POWER_LOST_UNSYNCED("a power loss destroyed unsynced writes"),
@@ -35,7 +35,7 @@ public enum Sometimes {
     SNAPSHOT_INSTALLED("a node installed a snapshot from its leader"),
     SNAPSHOT_AGAINST_LOG("a node received a snapshot that conflicts with its log"),
     SNAPSHOT_TRANSFER_BROKEN_OFF("a leader was deposed while it sent a snapshot"),
-    RECOVERED_FROM_SNAPSHOT("a node restarted from a snapshot and later entries"),
+    RECOVERED_FROM_SNAPSHOT("a node restarted from a snapshot and the entries after it"),
     SESSION_CAME_WITH_SNAPSHOT("a node received sessions in a snapshot"),
     VOTER_ADDED("a voter was added"),
     VOTER_REMOVED("a voter was removed"),
@@ -43,7 +43,7 @@ public enum Sometimes {
     DISK_LOST_BEFORE_REMOVAL("a member lost its disk, and was removed because of that"),
     NODE_REPLACED("a node was removed, lost all that it had, and joined again"),
     CONFIGURATION_CUT_OFF("a node truncated a membership change"),
-    READ_BY_LEASE("a read was served by a lease alone"),
+    READ_BY_LEASE("a leader used its lease to serve a read"),
     READ_BY_FOLLOWER("a follower served a read"),
     LEASE_OUTLIVED_CONTACT(
             "a leader served a lease read although no majority had answered for half an election"
@@ -51,7 +51,7 @@ public enum Sometimes {
     WRITE_REPEATED_IN_SESSION("a write was repeated in its session"),
     REQUEST_LATE("a request came when its client no longer waited for it"),
     SNAPSHOT_OVERTAKEN("a received snapshot was outdated before the node could install it"),
-    SNAPSHOT_TAKEN_AND_RECEIVED("a node took and received snapshots with the same index"),
+    SNAPSHOT_TAKEN_AND_RECEIVED("a node received a snapshot with the same index as its own"),
     SEGMENT_REPLACED("a new log segment replaced an empty one"),
     READ_TAKEN_BEFORE_OLDER_NEWS(
             "after a pause, a leader handled a read before it saw the new term"),

@@ -30,8 +30,8 @@ public interface Steppable extends SimulatedCluster {
      * @param timeNanos when it happens, in virtual time
      * @param node where it happens; null if it does not concern a single node
      * @param from the sender if this is a message, otherwise null
-     * @param cause n if the n-th event that happened caused this one; 0 if the cause came from
-     *     outside the simulation
+     * @param cause number of the event that caused this one. Events are numbered from 1 as they
+     *     happen; 0 means a cause outside the simulation
      * @param what description in words
      */
     record Occurrence(
@@ -47,7 +47,7 @@ public interface Steppable extends SimulatedCluster {
      * The current state of one node.
      *
      * @param state "up", "down" or "paused"
-     * @param role for our own node, "" while it is down
+     * @param role the Raft role; "" while our own node is down
      * @param votedFor the node's vote in this term; null if it has not voted
      * @param leader the node that this node considers the leader
      * @param voters voters in the node's active configuration
@@ -119,8 +119,8 @@ public interface Steppable extends SimulatedCluster {
     }
 
     /**
-     * Runs a pending event now instead of later. If it is a timer, the node's clock jumps forward
-     * to it.
+     * Runs a pending event now instead of later. For a timer, the node's clock jumps forward to the
+     * timer's deadline.
      *
      * @return false if there is no pending event with this number
      */

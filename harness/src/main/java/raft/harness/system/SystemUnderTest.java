@@ -17,14 +17,14 @@ import java.util.function.LongSupplier;
  *
  * <p>To add a system, implement this interface and put the class name into {@code
  * META-INF/services/raft.harness.system.SystemUnderTest}. Then run {@code ./raft test --system
- * JAR}. Each run creates a new object with the public constructor without parameters, and calls
- * {@link #configure} once before anything else.
+ * JAR}. The class needs a public no-argument constructor. Each run creates a new instance and first
+ * calls {@link #configure}.
  *
  * <p>The harness treats all systems alike. It stops a node with SIGTERM, kills it with SIGKILL, and
  * pauses it with the freezer of cgroups. To restart a node, it starts the same container with the
- * same data. To reset one, it deletes everything in {@value Placement#DATA_FOLDER}. Packets are
- * dropped in the node's network namespace, without the system's help. The system's log is its
- * standard output and standard error.
+ * same data. To wipe a node's data, it deletes everything in {@value Placement#DATA_FOLDER}.
+ * Packets are dropped in the node's network namespace, without the system's help. The system's log
+ * is its standard output and standard error.
  *
  * <p>The process runs without root and without capabilities. Its file system is read-only except
  * {@value Placement#DATA_FOLDER} and /tmp.
@@ -75,7 +75,7 @@ public interface SystemUnderTest {
                         + valid);
     }
 
-    /** The source of the nodes' image. */
+    /** Returns where the nodes' image comes from. */
     ImageSource image();
 
     /** Returns how to start a node, both the first time and after every stop. */
@@ -97,7 +97,7 @@ public interface SystemUnderTest {
      * the harness wants to know what this node believes. If the request fails or times out, the
      * node counts as unreachable.
      *
-     * @param address address of its {@link Placement#STATUS_PORT}
+     * @param address address of the node's {@link Placement#STATUS_PORT}
      * @param timeoutMillis time after which the answer is ignored
      */
     CompletableFuture<NodeStatus> status(

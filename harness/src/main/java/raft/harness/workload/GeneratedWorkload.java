@@ -89,7 +89,7 @@ final class GeneratedWorkload implements Workload {
 
     @Override
     public Operation finalAgain(Operation tried) {
-        // The unanswered acquire may have taken the lock forever. So try a new lock.
+        // If the unanswered acquire succeeded, nobody will release that lock. So try a new lock.
         return tried.f().equals("acquire")
                 ? new Operation("acquire", Value.of(tried.key() + "-again"), Value.NIL)
                 : tried;

@@ -77,8 +77,8 @@ public final class Generators {
 
     /**
      * Reserves the first {@code threadCount} client threads for {@code reserved}; all others run
-     * {@code rest}. The generator that is called first is chosen at random, in proportion to its
-     * number of free processes, so neither generator starves.
+     * {@code rest}. Each step asks the two generators in random order, so neither starves. The one
+     * with more free processes is more likely to go first.
      */
     public static Generator reserve(
             int threadCount, SplittableRandom random, Generator reserved, Generator rest) {

@@ -14,8 +14,8 @@ import java.util.SplittableRandom;
  * a process releases a lock that it does not hold, or the holder uses the previous holder's fencing
  * token.
  *
- * <p>If an acquire or a release ends without an answer, a client that is gone may hold the lock
- * forever. The lock is then no longer used.
+ * <p>If an acquire or a release gets no answer, its process ends and may hold the lock forever. So
+ * the workload stops using that lock.
  */
 final class Locks {
     private static final int STRAY_PERCENT = 10;

@@ -30,8 +30,8 @@ public final class RegisterWorkload implements Workload {
      *     starts is random in [0, 2/rate)
      * @param activeKeyCount number of active keys
      * @param operationsPerKey number of operations after which a key is replaced
-     * @param readPercent share of reads in the processes that also write
-     * @param casPercent share of compare-and-sets in these processes; the rest are writes
+     * @param readPercent share of reads among the operations of the writing clients
+     * @param casPercent share of compare-and-sets among those operations; the rest are writes
      * @param hotPercent share of operations that go to the first active key (the hot key); the
      *     remaining operations are spread evenly over all active keys
      */

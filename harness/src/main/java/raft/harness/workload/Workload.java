@@ -17,13 +17,13 @@ public interface Workload {
     String model();
 
     /**
-     * The operations that it uses. Each must succeed at least once, or the run has too little
-     * evidence.
+     * The kinds of operations that it uses, such as "read". Each must succeed at least once, or the
+     * run has too little evidence.
      */
     List<String> functions();
 
     /**
-     * Returns what to do at {@code nowNanos} since the workload's start.
+     * Returns what to do now. {@code nowNanos} counts from the workload's start.
      *
      * @param freeProcesses processes without an operation in progress, ascending, may be empty
      */

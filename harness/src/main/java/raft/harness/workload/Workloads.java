@@ -50,7 +50,7 @@ public final class Workloads {
                 Workloads::counter);
         add(
                 "set",
-                "adds unique elements; every node is read at the end",
+                "adds to sets; at the end, reads them on every node",
                 new WorkloadOptions(2, 200, 10, 0, 0, false),
                 Workloads::set);
         add(
@@ -84,7 +84,7 @@ public final class Workloads {
      * A workload that the user chose on the command line.
      *
      * @param name its name in the catalogue
-     * @param text the user's text, with the options
+     * @param text what the user typed: the name and any options
      */
     public record Spec(String name, String text, WorkloadOptions options) {
         /** Creates the workload. The same arguments always give the same operations. */
@@ -247,7 +247,7 @@ public final class Workloads {
         return draft.workload(
                 draft.kind("lock", List.of("acquire", "release"), false, Retry.NEVER),
                 locks.around(Generators.operations(draft.random.split(), locks::draw)),
-                // The final phase uses a new lock: dead clients may hold the others forever.
+                // The final phase uses a new lock: timed-out clients may still hold the others.
                 () -> List.of(new Operation("acquire", last, Value.NIL)),
                 ended -> List.of());
     }

@@ -161,8 +161,8 @@ final class ZooKeeperSession implements BlockingClients.Session {
      *
      * <p>The checker treats a failed comparison as a read. So this method always reads
      * linearizably, regardless of the {@code reads} option. If another client writes between the
-     * read and the write, the new value might still equal the expected one. So this method then
-     * reports only that the operation had no effect ({@link Ending#REFUSED}), not that the
+     * read and the write, that client may have written the expected value. In that case, this
+     * method reports only that the operation had no effect ({@link Ending#REFUSED}), not that the
      * comparison failed.
      */
     @Override

@@ -51,7 +51,7 @@ final class LeaderQuestionTest {
         assertThat(ask(question, "db1").term()).isEqualTo(1);
     }
 
-    /** The lab waits for a leader only if some node has reported a term above 0. */
+    /** The term matters: the lab waits for a leader only if some node reports a term above 0. */
     @Test
     void nodeWithoutAnswerStillHasATerm() throws Exception {
         var question = new LeaderQuestion("case {address} in *:2) ;; *) sleep 9; esac");

@@ -30,10 +30,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Injects each kind of partition, kill, pause and clock fault on five nodes, as a plan would. The
- * effect is checked from the nodes themselves: which datagrams arrive (over IPv4, and over IPv6 if
- * available), which nodes answer, and what their clocks say. {@link FaultCatalogueContainersTest}
- * and {@link RaftRequestsContainersTest} test the other faults.
+ * Injects each kind of partition, kill, pause and clock fault on five nodes. Observes the effect on
+ * the nodes themselves: which datagrams arrive (over IPv4, and over IPv6 if available), which nodes
+ * answer, and what their clocks say. {@link FaultCatalogueContainersTest} and {@link
+ * RaftRequestsContainersTest} test the other faults.
  */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -265,8 +265,8 @@ final class FaultCatalogueContainersTest {
         if (late != null) {
             assertThat(late.outcome().evidence()).allMatch(words -> words.contains(" 0 arrived"));
             assertProven(cluster.heal(late));
-            // The long delay was proven because no probe arrived within a second. With this shorter
-            // delay some probes arrive that early, so the proof must wait for all of them.
+            // The proof of the long delay was that no probe arrived within a second. With this
+            // shorter delay, some probes do. So the proof must wait until all probes have arrived.
             var shorter = new FaultAction.PacketDelay(List.of(new Link("n1", "n2")), 1_400, 700);
             assertProven(cluster.heal(Objects.requireNonNull(injectPackets(shorter))));
         }

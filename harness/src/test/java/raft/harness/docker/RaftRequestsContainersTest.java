@@ -170,8 +170,8 @@ final class RaftRequestsContainersTest {
     @Test
     void replacedMemberStartsEmptyAndCatchesUp() throws Exception {
         NodeStatus before = status(follower());
-        // A marker file shows whether the data was deleted. The log can fill again: if a
-        // removed node asks for votes, the leader sends it the log.
+        // A marker file shows whether the data was deleted. The log cannot show this: if a
+        // removed node asks for votes, the leader sends it the log again.
         PodShell files = cluster.cluster().pod(before.node()).shell();
         String old = Disks.FILES + "/old-file";
         files.check("touch " + old, COMMAND_MILLIS);

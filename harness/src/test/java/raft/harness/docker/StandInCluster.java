@@ -89,7 +89,7 @@ final class StandInCluster implements AutoCloseable {
         return new StandInCluster(DockerCluster.start(options, folder, System.err::println), runId);
     }
 
-    /** Returns an ID that no other run on this engine has. */
+    /** Returns an ID that no other run on this Docker engine has. */
     static String newRunId() {
         return "t"
                 + Long.toString(ProcessHandle.current().pid(), 36)

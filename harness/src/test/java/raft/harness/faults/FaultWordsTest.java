@@ -34,6 +34,7 @@ final class FaultWordsTest {
                                         "IPv4 probes on n2->n3: 11.0 % lost",
                                         "the rule is there")))
                 .containsExactly(
-                        "IPv4 probes on n1->n2: 9.7 % lost; and 2 similar", "the rule is there");
+                        "IPv4 probes on n1->n2: 9.7 % lost; and 2 similar lines",
+                        "the rule is there");
     }
 }

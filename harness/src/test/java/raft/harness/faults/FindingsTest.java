@@ -25,8 +25,8 @@ final class FindingsTest {
     }
 
     /**
-     * A skipped part counts as gone. For example, a node that was dead during a pause need not be
-     * resumed.
+     * A fault can count as healed although one of its nodes was skipped. For example, a dead node
+     * need not be resumed after a pause.
      */
     @ParameterizedTest
     @CsvSource({

@@ -46,7 +46,7 @@ final class NightMergeTest {
                 source);
     }
 
-    /** Saves a run and prints its results, as {@code ./raft test} does. */
+    /** Imitates {@code ./raft test}: saves a run and returns its results. */
     private Night.Finished launch(List<String> arguments) throws IOException {
         String seed = arguments.get(arguments.indexOf("--seed") + 1);
         Path run =

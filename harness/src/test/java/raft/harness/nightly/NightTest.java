@@ -235,8 +235,8 @@ final class NightTest {
 
     @Test
     void interruptedTestRunsAgainAndIsNotAFailure() throws Exception {
-        // Three tests run: the canary, a valid one, and one with kill faults that ends without
-        // results.
+        // Three tests run: the canary (a test with a planted bug), a valid test, and a test with
+        // kill faults that ends without results.
         stopAfter = 3;
         assertThat(run(options("C6", 1)).finished()).isFalse();
         assertThat(printed).hasSize(2);

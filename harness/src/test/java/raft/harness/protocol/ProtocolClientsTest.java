@@ -99,7 +99,7 @@ class ProtocolClientsTest {
         assertThat(run(clients, "transfer", Value.of(1)))
                 .isEqualTo("FAIL 1 not-supported: the client protocol has no operation 'transfer'");
         assertThat(run(clients, "write", Value.NIL))
-                .isEqualTo("FAIL nil not-supported: nil cannot be written, only deleted");
+                .isEqualTo("FAIL nil not-supported: this operation needs a value other than nil");
         assertThat(run(clients, "cas", Value.of(1)))
                 .isEqualTo("FAIL 1 not-supported: a cas needs [expected, new], not 1");
         assertThat(run(clients, "write", new Value.Bool(true)))

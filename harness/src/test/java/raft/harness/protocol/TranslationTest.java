@@ -96,7 +96,7 @@ class TranslationTest {
         assertThatThrownBy(() -> request("transfer", Value.NIL))
                 .hasMessage("the client protocol has no operation 'transfer'");
         assertThatThrownBy(() -> request("append", Value.NIL))
-                .hasMessage("nil cannot be written, only deleted");
+                .hasMessage("this operation needs a value other than nil");
     }
 
     private static Request request(String f, Value value) {

@@ -114,7 +114,7 @@ final class ClientSelfTestTest {
         cluster.refusal = ClientSelfTestTest::refused;
         assertThat(wrong())
                 .isEqualTo(
-                        "no write succeeded within 15 s, without any fault; the last error was:"
+                        "no write succeeded within 15 s, with no fault active; the last error was:"
                                 + " connection refused");
     }
 

@@ -835,7 +835,7 @@ final class TestRunTest {
                 """);
         org.assertj.core.api.Assertions.assertThatThrownBy(() -> PlanFile.read(file, NODES))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("its order is [n1, n1, n2]");
+                .hasMessageContaining("its field 'order' is [n1, n1, n2]");
     }
 
     @Test
@@ -892,7 +892,7 @@ final class TestRunTest {
         assertThat(results.reasons()).containsExactly("n2 ended by itself with exit code 134");
     }
 
-    // ---- Evidence: if a single gate fails, the run is not valid
+    // ---- Gates (checks for enough evidence): if one fails, the run is not valid
 
     private static List<String> failed(Results results) {
         return results.gates().stream()

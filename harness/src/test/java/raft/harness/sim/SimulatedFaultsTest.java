@@ -185,8 +185,8 @@ final class SimulatedFaultsTest {
     @CsvSource({
         "disk-log-missing, has lost its log of [1-9]",
         "disk-log-end, 'has a flipped bit at byte [0-9]+ of wal-[0-9]+.log, in the last record'",
-        "disk-sync-fails-once, sync failed and its unsynced data is lost; it stopped",
-        "disk-full-all, n5's disk is full: files cannot"
+        "disk-sync-fails-once, sync failed and its unsynced data is lost; the node stopped",
+        "disk-full-all, n5's disk is full: no file can"
     })
     void effectOnTheDiskIsInTheHistory(String label, String words) {
         assertThat(evidence(ends(run(FaultKind.ofLabel(label)), "inject").getFirst()))

@@ -31,8 +31,8 @@ final class SimulationTest {
     /**
      * These scenarios once found bugs. They are stored as files, because a later version of the lab
      * may generate different faults from the same seed. With seed 278, the answer to an old
-     * heartbeat confirmed reads of a later term. Seeds 469 and 624 found rules of the simulator
-     * that were too strict. Seed 100674 found a known limit of the node, which {@code
+     * heartbeat confirmed reads of a later term. Seeds 469 and 624 showed that some checks of the
+     * simulator were too strict. Seed 100674 hit a known limitation of the node, which {@code
      * SimCluster.losesDisk} now avoids.
      */
     @ParameterizedTest
@@ -45,7 +45,8 @@ final class SimulationTest {
     }
 
     /**
-     * A follower acknowledges an entry and then loses its disk twice. The leader commits the entry.
+     * A follower acknowledges an entry and then loses its disk twice. The leader may still commit
+     * the entry.
      */
     @Test
     void acknowledgementStillCountsAfterTwoLostDisks() throws IOException {

@@ -61,7 +61,7 @@ final class RegisterWorkloadTest {
 
     /**
      * Most compare-and-sets expect the value that the workload saw last. Here that is nil, because
-     * no operation completes. The test counts the others.
+     * no operation completes. The test counts those that expect another value.
      */
     @Test
     void someCompareAndSetsExpectAnUnlikelyValue() {

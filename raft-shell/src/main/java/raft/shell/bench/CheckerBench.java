@@ -309,8 +309,8 @@ public final class CheckerBench implements Callable<Integer> {
     }
 
     /**
-     * Measures what it costs to check a history while it is recorded, at {@link #LIVE_RATE}
-     * operations per second.
+     * Measures the CPU time of checking a history while it is recorded. Computes the resulting load
+     * at {@link #LIVE_RATE} operations per second.
      */
     private Map<String, Object> live(double crashShare, PrintWriter out) {
         int count = quick ? 100_000 : 1_000_000;

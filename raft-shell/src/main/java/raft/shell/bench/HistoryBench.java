@@ -33,8 +33,8 @@ import java.util.concurrent.Callable;
  * {@code ./raft dev bench history}: measures how long the {@code history} commands take when there
  * are thousands of recorded runs and one of them is large.
  *
- * <p>Each command runs through the launcher in its own process, as for a user. Java's startup time
- * is measured separately and subtracted.
+ * <p>Each command runs in its own {@code ./raft} process. Java's startup time is measured
+ * separately and subtracted.
  */
 @Command(
         name = "history",
@@ -48,7 +48,7 @@ public final class HistoryBench implements Callable<Integer> {
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
     private static final int LIST_RUNS = 5_000;
 
-    @Option(names = "--quick", description = "use 100,000 operations and fewer repetitions (30 s)")
+    @Option(names = "--quick", description = "use 100,000 operations and fewer rounds; takes 30 s")
     private boolean quick;
 
     @Spec

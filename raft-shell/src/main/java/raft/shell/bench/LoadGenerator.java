@@ -49,7 +49,7 @@ public final class LoadGenerator {
 
     /** Arguments: {@code raft|etcd HOST PORT}. */
     public static void main(String[] args) throws Exception {
-        // Libraries may print to standard output, which must contain only answers.
+        // Libraries may print to standard output, which must contain only result lines.
         PrintStream answers = System.out;
         System.setOut(System.err);
         int port = Integer.parseInt(args[2]);
@@ -182,8 +182,7 @@ public final class LoadGenerator {
                         firstTrouble = trouble;
                     }
                 }
-                // Stop after 1,000 failures: a store that refuses everything would be asked in an
-                // endless loop.
+                // Stop early after 1,000 failures: the store may be refusing everything.
                 if (now - endNanos < 0 && failureCount < 1000) {
                     ask();
                 } else {

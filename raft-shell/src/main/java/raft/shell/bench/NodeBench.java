@@ -71,7 +71,7 @@ public final class NodeBench implements Callable<Integer> {
         }
     }
 
-    @Option(names = "--quick", description = "only writes and reads; takes less than a minute")
+    @Option(names = "--quick", description = "short run: less than a minute")
     private boolean quick;
 
     @Option(
@@ -79,7 +79,8 @@ public final class NodeBench implements Callable<Integer> {
             split = ",",
             paramLabel = "PART",
             description =
-                    "what to measure: ${COMPLETION-CANDIDATES} (default: all, unless --quick)")
+                    "what to measure: ${COMPLETION-CANDIDATES} (default: all; with --quick:"
+                            + " writes,reads)")
     private @Nullable List<Part> parts;
 
     @Option(
@@ -412,7 +413,7 @@ public final class NodeBench implements Callable<Integer> {
 
     private void recovery(Path work) throws Exception {
         long walBytes = quick ? WAL_BYTES / 10 : WAL_BYTES;
-        // A snapshot would shorten the log, so the snapshot threshold is high.
+        // This part needs a long log, so a high threshold delays snapshots.
         // The node keeps this long log in memory, so it needs a larger heap.
         try (RaftCluster ours =
                         ours(

@@ -95,8 +95,8 @@ final class PorcupineBench {
         Map<String, History> hard = new LinkedHashMap<>();
         hard.put("several keys, one with a violation", keys(4, 40));
         hard.put("the same with fewer keys", keys(1, 3));
-        hard.put("set with remove, 5 % unknown", one("set", "read", "add", "remove"));
-        hard.put("put and get, 5 % unknown", one("key-value", "get", "put"));
+        hard.put("set with remove, 5 % timeouts", one("set", "read", "add", "remove"));
+        hard.put("put and get, 5 % timeouts", one("key-value", "get", "put"));
         List<Object> figures = new ArrayList<>();
         out.printf("%-34s %24s %24s%n", "history", "Porcupine", "ours");
         for (Pair pair : checked(hard)) {
@@ -109,8 +109,9 @@ final class PorcupineBench {
                             "verdict", pair.ours.verdict));
         }
         out.printf(
-                "%nNumber of histories that each checker decided, on which ours was too slow,%n"
-                        + "and on which the verdicts differ:%n%-20s %10s %10s %10s %10s%n",
+                "%nThe columns count the histories that each checker decided, those on%n"
+                        + "which ours was too slow, and those on which the verdicts differ:%n"
+                        + "%-20s %10s %10s %10s %10s%n",
                 "model", "Porcupine", "ours", "too slow", "differ");
         for (String model : MODELS) {
             figures.add(compared(model));

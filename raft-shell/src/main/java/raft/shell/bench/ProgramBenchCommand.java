@@ -20,9 +20,9 @@ import java.util.concurrent.Callable;
         header = "Measure the lab's speed with external programs",
         mixinStandardHelpOptions = true,
         description =
-                "Run five small Python programs that send each other messages. Measure the"
-                        + " messages per second in a real-time run, and the events (steps) per"
-                        + " second in a virtual-time run.",
+                "Run five copies of a small Python program that send each other messages. Measure"
+                        + " messages per second in real time, and steps per second in virtual"
+                        + " time. In a step, one copy handles one input.",
         footer = {"Example: raft dev bench program --quick"})
 public final class ProgramBenchCommand implements Callable<Integer> {
     @Option(names = "--quick", description = "one short round per measurement; under 30 s in all")

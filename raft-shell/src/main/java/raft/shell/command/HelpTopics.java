@@ -70,9 +70,10 @@ public final class HelpTopics {
             }
             lines.add(line.toString());
         }
-        lines.add("  A family stands for its kinds, 'all' for all families, 'none' for no faults.");
-        lines.add("  * runs only if you name it; its family does not include it");
-        lines.add("  + a recipe: a fixed sequence of faults");
+        lines.add("  You can name a kind, a whole family, 'all' (every family) or 'none'.");
+        lines.add(
+                "  * marks a kind that runs only if you name it; naming its family is not enough");
+        lines.add("  + marks a recipe: a fixed sequence of faults");
         return lines;
     }
 

@@ -137,8 +137,8 @@ public abstract class Verb implements Callable<Integer>, InSession {
     }
 
     /**
-     * Returns the leader. If no leader is known, waits up to five seconds for one. It does not wait
-     * in a simulation, because only the user may advance simulated time.
+     * Returns the leader. If no leader is known, waits up to five seconds for one. Does not wait in
+     * a simulation, because waiting could advance simulated time.
      */
     protected final String leader() throws InterruptedException {
         LiveCluster up = cluster();

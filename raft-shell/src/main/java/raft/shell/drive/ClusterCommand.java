@@ -101,7 +101,7 @@ public final class ClusterCommand {
         @Option(
                 names = "--speed",
                 paramLabel = "FACTOR",
-                description = "simulated seconds per second (default: 1, in scripts 0)")
+                description = "simulated seconds per real second (default: 1, in scripts 0)")
         @Nullable Double speed;
 
         @Option(
@@ -440,7 +440,7 @@ public final class ClusterCommand {
 
     @Command(
             name = "attach",
-            description = "Join a cluster of another shell or test, or list these clusters.",
+            description = "List the clusters of other shells and tests, or join one.",
             footer = {
                 "",
                 "You can read, write and inspect the nodes. Only the shell or test that started the"
@@ -566,7 +566,7 @@ public final class ClusterCommand {
         return lines;
     }
 
-    /** Returns the faults that are not proven healed, as the cluster's owner recorded them. */
+    /** Returns the faults that the cluster's history does not show as healed. */
     private static List<String> activeFaults(RunningCluster cluster) {
         Path record = Path.of(cluster.record(), "history.jsonl");
         if (cluster.record().isEmpty() || !Files.exists(record)) {

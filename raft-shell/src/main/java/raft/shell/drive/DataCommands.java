@@ -145,7 +145,7 @@ public final class DataCommands {
                     && Set.of("refused: not-leader", "not-connected").contains(ended.error());
         }
 
-        /** Waits for a leader whose name or term differs from {@code former}. */
+        /** Waits for a leader with another name or term. Returns false after the timeout. */
         private boolean awaitOther(@Nullable NodeStatus former, LiveCluster up, long startNanos)
                 throws InterruptedException {
             Duration left = left(up, startNanos);
@@ -315,7 +315,7 @@ public final class DataCommands {
                 case "stale" -> "stale-read";
                 default ->
                         throw new UsageException(
-                                "unknown read '" + read + "'; write linearizable, lease or stale");
+                                "unknown read '" + read + "'; use linearizable, lease or stale");
             };
         }
 

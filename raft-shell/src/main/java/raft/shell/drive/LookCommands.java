@@ -151,7 +151,7 @@ public final class LookCommands {
                     .toList();
         }
 
-        /** Returns {@code log} with the same node's earlier entries from {@code older}. */
+        /** Returns {@code log} plus the same node's earlier entries from {@code older}. */
         private static LogWindow withOlder(LogWindow log, List<LogWindow> older) {
             long first =
                     log.entries().isEmpty() ? Long.MAX_VALUE : log.entries().getFirst().index();
@@ -254,7 +254,7 @@ public final class LookCommands {
             }
         }
 
-        /** Prints what a program in virtual time has written up to the current event. */
+        /** Prints what the user's program has written to stderr so far in a simulation. */
         private int simulated(String name) throws InterruptedException {
             String shown = stderr(name);
             if (shown.isEmpty() && !follow) {
@@ -368,7 +368,7 @@ public final class LookCommands {
                 "",
                 "Topics: role, term, vote, commit, config, truncate, snapshot; for simulated nodes"
                         + " also log,"
-                        + " leader and state.",
+                        + " leader and state (up, down or paused).",
                 "",
                 "Examples:",
                 "  trace                               the last 20 changes",

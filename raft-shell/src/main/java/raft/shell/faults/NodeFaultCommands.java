@@ -152,9 +152,9 @@ public final class NodeFaultCommands {
             boolean drifts = rest.size() == 2 && rest.getFirst().equals("rate");
             if (!(drifts || (jumps && rest.isEmpty()))) {
                 throw new UsageException(
-                        "invalid change of the clock '"
+                        "invalid clock change '"
                                 + words
-                                + "'; write +5s, rate 1.5, both, or reset");
+                                + "'; try '+5s', 'rate 1.5', '+5s rate 1.5' or 'reset'");
             }
             int percent = drifts ? percent(rest.get(1)) : 100;
             long millis =
@@ -207,7 +207,7 @@ public final class NodeFaultCommands {
             } catch (NumberFormatException e) {
                 // Reported below.
             }
-            throw new UsageException("invalid rate '" + rate + "'; write 0.5 to 2");
+            throw new UsageException("invalid rate '" + rate + "'; use a number from 0.5 to 2");
         }
     }
 
@@ -221,7 +221,7 @@ public final class NodeFaultCommands {
                 "  errors           every write and sync fails",
                 "  sync-fails-once  one sync fails, and its data is lost",
                 "  power            power loss: unsynced data is lost",
-                "  bit-flip         one bit of old data changes",
+                "  bit-flip         one bit in an old part of the log changes",
                 "  log-end          one bit of the log's last record changes",
                 "  log-end BYTES    the log's last BYTES become zeros",
                 "  log-missing      the log is deleted",

@@ -206,7 +206,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         named.put(Outcome.VIOLATION.label(), counts.get(ExitStatus.VIOLATION));
         named.put(Outcome.UNKNOWN.label(), counts.get(ExitStatus.UNKNOWN));
         named.put("not readable", counts.get(ExitStatus.USAGE));
-        named.put("failed", counts.get(ExitStatus.FAILURE));
+        named.put("with a checker error", counts.get(ExitStatus.FAILURE));
         return counts.values().stream().mapToInt(n -> n).sum()
                 + " histories: "
                 + named.entrySet().stream()

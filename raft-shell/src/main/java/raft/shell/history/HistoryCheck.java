@@ -30,8 +30,8 @@ public final class HistoryCheck {
     private static final int HEAP_PER_BYTE = 5;
 
     /**
-     * A history is checked in parts if its events need more than this many times the checker's
-     * memory budget.
+     * The events may use this multiple of the checker's memory budget. A larger history is checked
+     * in parts.
      */
     private static final int EVENTS_PER_SEARCH_BYTE = 4;
 
@@ -232,7 +232,7 @@ public final class HistoryCheck {
         }
     }
 
-    /** Passes on only the first warning, because the file is read several times. */
+    /** Passes on only the first warning. Otherwise each pass over the file would repeat it. */
     private EventSink onceWarned(EventSink sink, boolean[] warned) {
         return new EventSink() {
             @Override

@@ -73,7 +73,7 @@ public final class ListCommand implements Callable<Integer> {
     @Option(
             names = "--search",
             paramLabel = "TEXT",
-            description = "list only runs with TEXT in their name or summary")
+            description = "list only runs that mention TEXT, e.g. in their name")
     private @Nullable String search;
 
     @Option(
@@ -87,7 +87,7 @@ public final class ListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (verdict != null && !VERDICTS.contains(verdict)) {
+        if (VERDICTS.stream().noneMatch(this::isWanted)) {
             throw histories.usage(
                     "unknown verdict '"
                             + verdict
@@ -117,8 +117,8 @@ public final class ListCommand implements Callable<Integer> {
         }
         int width = histories.width();
         int nameWidth = shown.stream().mapToInt(run -> run.name().length()).max().orElse(10);
-        nameWidth = Math.clamp(nameWidth, 10, Math.max(20, width - 53));
-        String form = "%-" + nameWidth + "s %-10s %-7s %5s %8s %6s %s";
+        nameWidth = Math.clamp(nameWidth, 10, Math.max(20, width - 55));
+        String form = "%-" + nameWidth + "s %-12s %-7s %5s %8s %6s %s";
         out.println(
                 String.format(form, "run", "verdict", "cluster", "nodes", "ops", "time", "faults")
                         .stripTrailing());
@@ -146,7 +146,7 @@ public final class ListCommand implements Callable<Integer> {
     }
 
     private boolean fits(RunSummary run) {
-        return (verdict == null || run.verdict().equals(verdict))
+        return isWanted(run.verdict())
                 && (workload == null || run.workload().equals(workload))
                 && (cluster == null || run.cluster().equals(cluster.toString()))
                 && (bug == null || bug.equals(run.plantedBug()))
@@ -167,9 +167,13 @@ public final class ListCommand implements Callable<Integer> {
                 .contains(text);
     }
 
-    /** Returns a verdict in at most ten characters, for a table. */
+    private boolean isWanted(String label) {
+        return verdict == null || verdict.equals(label) || verdict.equals(shortVerdict(label));
+    }
+
+    /** Returns a verdict in at most twelve characters, for a table. */
     public static String shortVerdict(String verdict) {
-        return verdict.equals("insufficient-evidence") ? "unproven" : verdict;
+        return verdict.equals("insufficient-evidence") ? "insufficient" : verdict;
     }
 
     private static String time(double seconds) {

@@ -41,7 +41,7 @@ final class ModelLoader {
                 throw new IllegalArgumentException("cannot read --model-path " + entry, e);
             }
         }
-        // Never closed: the model's classes are loaded from it while the model is in use.
+        // The loader stays open, because the model may load more classes later.
         var loader =
                 new URLClassLoader(urls.toArray(new URL[0]), ModelLoader.class.getClassLoader());
         try {

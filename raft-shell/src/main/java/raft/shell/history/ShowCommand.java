@@ -181,7 +181,7 @@ final class ShowCommand implements Callable<Integer> {
                     } else if (history.isOperation(number)) {
                         numbers.add(number);
                     } else if (history.process(number) >= 0 && history.partner(number) >= 0) {
-                        // A completion matches: list its operation by the invocation.
+                        // The filter matched a completion. List its invocation instead.
                         numbers.add(history.partner(number));
                     }
                     return true;

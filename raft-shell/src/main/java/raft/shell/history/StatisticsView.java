@@ -55,7 +55,7 @@ final class StatisticsView {
             out.println("model " + history.header().model() + ", seed " + history.header().seed());
         }
         out.println();
-        out.println("operation    invoked        ok    failed   unknown      open");
+        out.println("operation    invoked        ok    failed   unknown      open (never ended)");
         statistics
                 .functions()
                 .forEach(

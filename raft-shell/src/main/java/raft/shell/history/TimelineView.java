@@ -68,10 +68,10 @@ final class TimelineView {
             histories
                     .out()
                     .println(
-                            "  nodes logged "
+                            "  the nodes logged "
                                     + lines.size()
-                                    + " lines; narrow --since and --until, or run 'history show"
-                                    + " --logs'");
+                                    + " lines; to see them, use 'history show --logs' or a"
+                                    + " shorter time range");
         }
     }
 }

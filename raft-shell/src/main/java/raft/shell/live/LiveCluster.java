@@ -49,7 +49,7 @@ import java.util.function.Predicate;
  * that scripts are repeatable.
  */
 public final class LiveCluster implements AutoCloseable {
-    /** A node that does not answer a status request in this time counts as hanging. */
+    /** Timeout of the periodic status requests. */
     private static final long STATUS_MILLIS = 150;
 
     private static final long LOOK_EVERY_NANOS = 250_000_000;
@@ -121,9 +121,9 @@ public final class LiveCluster implements AutoCloseable {
      *
      * @param maker starts it; only simulated clusters use the listener
      * @param folder folder of the run, for the history
-     * @param announce receives one line per event of the cluster, from the owner thread
+     * @param announce receives news for the user, such as a new leader, from the owner thread
      * @param speed simulated seconds per second; ignored for containers
-     * @param loaded whether the run was opened with 'load' and so has its own clients
+     * @param loaded whether the run was opened with 'load'
      */
     public LiveCluster(
             Maker maker,
@@ -136,7 +136,11 @@ public final class LiveCluster implements AutoCloseable {
         this.folder = folder;
         this.announce = announce;
         this.speed = speed;
-        this.recorder = new Recorder(folder.resolve("history.jsonl"), header, announce);
+        this.recorder =
+                new Recorder(
+                        folder.resolve("history.jsonl"),
+                        header,
+                        problem -> announce.accept(Session.WARNING + problem));
         freeAllTyped();
         this.cluster = maker.make(new Ear());
         this.travel = cluster instanceof Travel traveller ? traveller : null;
@@ -192,7 +196,7 @@ public final class LiveCluster implements AutoCloseable {
         return recorder.header().seed();
     }
 
-    /** Returns whether the run was opened with 'load' and so has its own clients. */
+    /** Returns whether the run was opened with 'load'. */
     public boolean isLoaded() {
         return typedFrom > 0;
     }
@@ -527,7 +531,7 @@ public final class LiveCluster implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            announce.accept("the shell can no longer control the cluster: " + e);
+            announce.accept(Session.WARNING + "the shell can no longer control the cluster: " + e);
         } finally {
             ended = true;
             recorder.close();
@@ -648,8 +652,8 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     /**
-     * Returns a free process of a client, or null if the client is busy. After an unknown outcome,
-     * the client continues as another process.
+     * Returns the current process number of a client, or null if the client is busy. If {@code
+     * client} is null, picks the first free client.
      */
     private @Nullable Long freeProcess(@Nullable Integer client) {
         Long best = null;

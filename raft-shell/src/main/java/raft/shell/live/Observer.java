@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 /**
  * Compares the status of each node with its previous status, and reports the changes.
  *
- * <p>A node counts as silent after two missing answers, because on a busy machine one answer may be
- * late. Not thread-safe.
+ * <p>A node is reported as not answering only after it fails to answer twice in a row. On a busy
+ * machine, one answer may be late. Not thread-safe.
  */
 final class Observer {
     private static final int SILENT_AFTER = 2;

@@ -30,9 +30,9 @@ import java.util.function.Consumer;
  */
 public final class Session implements AutoCloseable {
     /**
-     * Where the cluster comes from.
+     * How the cluster was started.
      *
-     * @param command starts the same cluster again
+     * @param command the shell command that starts the same cluster again
      * @param bug id of the planted bug that its nodes have
      * @param program the option {@code --bin} and its value, with a leading space; "" for our own
      *     node
@@ -49,8 +49,11 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /** File in the run's folder that repeats a simulated session. */
+    /** File in the run's folder from which a simulated session can be replayed. */
     public static final String JOURNEY = "journey.json";
+
+    /** Begins each announcement of a problem in the lab itself. */
+    static final String WARNING = "warning: ";
 
     private final Path histories;
     private final Map<String, Kept> branches = new TreeMap<>();
@@ -117,6 +120,11 @@ public final class Session implements AutoCloseable {
 
     public void announce(String line) {
         announce.accept(line);
+    }
+
+    /** Returns whether an announcement reports a problem. Scripts print no other announcements. */
+    public static boolean isProblem(String line) {
+        return line.startsWith(WARNING) || line.startsWith("INVARIANT BROKEN");
     }
 
     // ---- The cluster ----
@@ -226,7 +234,7 @@ public final class Session implements AutoCloseable {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
         } catch (IOException e) {
-            announce("your commands cannot be recorded: " + e.getMessage());
+            announce(WARNING + "your commands cannot be recorded: " + e.getMessage());
         }
     }
 
@@ -254,7 +262,7 @@ public final class Session implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException | UsageException e) {
-            announce("this session cannot be saved for replay: " + e.getMessage());
+            announce(WARNING + "this session cannot be saved for replay: " + e.getMessage());
         }
     }
 

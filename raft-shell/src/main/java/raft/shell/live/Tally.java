@@ -4,7 +4,7 @@ package raft.shell.live;
  * Number of operations of a workload, by outcome.
  *
  * @param unequal compare-and-sets that found another value
- * @param failed operations that certainly had no effect
+ * @param failed other operations that certainly had no effect
  * @param unknown operations that may have had an effect
  */
 public record Tally(

@@ -119,7 +119,7 @@ final class CommandOutput extends Writer {
         }
     }
 
-    @SuppressWarnings("WaitNotInLoop") // It checks the time after each wait and is called again.
+    @SuppressWarnings("WaitNotInLoop") // The loop is in showProgress().
     private synchronized void waitAndShow() throws InterruptedException, IOException {
         while (silentCommand == null) {
             wait();

@@ -99,7 +99,7 @@ public final class Repl {
         return this;
     }
 
-    /** Opens output that is longer than the screen in a pager. */
+    /** Sets the pager for output that is longer than the screen. */
     public Repl paging(Consumer<String> longOutput) {
         pager = longOutput;
         return this;

@@ -50,8 +50,8 @@ final class ComposeOptions {
             names = "--leader",
             paramLabel = "URL|COMMAND",
             description =
-                    "with --compose: must give HTTP 200 or exit 0 only for the leader;"
-                            + " {address} is a node's host:port")
+                    "with --compose: asks if the node at {address} (host:port) leads;"
+                            + " HTTP 200 or exit 0 means yes")
     @Nullable String leader;
 
     private @Nullable ComposedSystem system;

@@ -22,7 +22,7 @@ final class ContainerOptions {
     @Option(
             names = "--env",
             paramLabel = "K=V",
-            description = "environment variable for all containers; repeatable")
+            description = "environment variable for all nodes; repeatable")
     Map<String, String> environment = new LinkedHashMap<>();
 
     @Option(

@@ -103,8 +103,8 @@ public final class NightlyCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "docker|sim",
             description =
-                    "Docker, simulation or both (default: both if Docker runs, else sim; with --on:"
-                            + " sim)")
+                    "Docker, simulation or both (default: both; only sim with --on or without"
+                            + " Docker)")
     private List<ClusterKind> clusters = List.of();
 
     @Option(
@@ -399,7 +399,7 @@ public final class NightlyCommand implements Callable<Integer> {
                         .start();
         running = process;
         if (stop.get()) {
-            // Ctrl-C came before this process was stored, so the shutdown hook could not end it.
+            // If Ctrl-C came before `running` was set, the shutdown hook has not ended the test.
             process.destroy();
         }
         try (var out = process.inputReader()) {
@@ -462,7 +462,7 @@ public final class NightlyCommand implements Callable<Integer> {
             String test = run.cell() + (run.isCanary() ? ": planted bug " + run.plantedBug() : "");
             String line =
                     String.format(
-                            Locale.ROOT, "%-10s %4.0f s  %s", result, run.wallSeconds(), test);
+                            Locale.ROOT, "%-12s %4.0f s  %s", result, run.wallSeconds(), test);
             out.println(ListCommand.cut(line, histories.width()));
             if (!run.passed()) {
                 String known = run.known() ? "Known failure: " : "";

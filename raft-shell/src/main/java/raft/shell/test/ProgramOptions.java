@@ -81,8 +81,7 @@ public final class ProgramOptions {
             throw new UsageException(
                     program().name()
                             + " runs in real time, so a seed cannot repeat its runs; add virtual"
-                            + " time (docs/programs.md), or use './raft test --bin'. Then './raft"
-                            + " why' and report.html show what happened in the run");
+                            + " time (docs/programs.md), or run it once with './raft test --bin'");
         }
         return new ProgramRuns(program(), abilities);
     }
@@ -104,7 +103,7 @@ public final class ProgramOptions {
         return workload;
     }
 
-    /** Returns the program as the user wrote it, or null. */
+    /** Returns the value of --bin, or null. */
     public @Nullable String given() {
         return bin == null ? null : bin.toString();
     }
@@ -121,7 +120,7 @@ public final class ProgramOptions {
 
     /**
      * Returns " --nodes N" for the command that repeats the run. Returns "" without --bin, or if
-     * {@code nodes} is 0 (the seed chooses the size).
+     * {@code nodes} is 0 (the seed chooses the number of nodes).
      */
     public String nodeWords(int nodes) {
         return bin == null || nodes == 0 ? "" : " --nodes " + nodes;

@@ -92,7 +92,7 @@ public final class ProgramTest {
         if (!abilities.steps()) {
             throw new IOException(
                     options.program().name()
-                            + " must get its time from the lab to take the course; begin"
+                            + " must get its time from the lab if you use --chapter; begin"
                             + " with a starter kit, see docs/course/README.md");
         }
         Course.Failure failure = Course.firstFailure(options.program(), abilities, last, out);
@@ -104,7 +104,7 @@ public final class ProgramTest {
         out.accept(failure.judgment().words());
         String readAgain = Course.readAgain(failure.judgment().rule());
         if (!readAgain.isEmpty()) {
-            out.accept("read again: " + readAgain);
+            out.accept("see the Raft paper, " + readAgain);
         }
         saved = failure.scenario();
         chapter = failure.chapter().number();

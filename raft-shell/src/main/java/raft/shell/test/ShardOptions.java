@@ -64,7 +64,7 @@ final class ShardOptions {
             defaultValue = "1/1",
             paramLabel = "I/N",
             converter = ShardConverter.class,
-            description = "run only shard I of N (default: everything)")
+            description = "split the work into N parts (shards) and run only part I")
     Shard shard = Shard.ALL;
 
     @Option(
@@ -81,7 +81,7 @@ final class ShardOptions {
             names = "--on",
             paramLabel = "swarm|kubernetes|github",
             description =
-                    "swarm: run all shards there; kubernetes, github: print a job file"
+                    "swarm: run all shards on Docker Swarm; kubernetes, github: print a job file"
                             + " (needs --dry-run)")
     private @Nullable Scheduler on;
 
@@ -129,7 +129,7 @@ final class ShardOptions {
         }
     }
 
-    /** Returns whether the search runs here. Otherwise, call {@link #collect}. */
+    /** Returns whether the search runs on this machine. If it does not, call {@link #collect}. */
     boolean isLocal() {
         return parts.isEmpty() && on == null;
     }

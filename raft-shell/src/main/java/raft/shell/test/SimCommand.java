@@ -151,7 +151,7 @@ public final class SimCommand implements Runnable {
                 paramLabel = "DURATION",
                 converter = SecondsOption.class,
                 defaultValue = "60",
-                description = "how long clients send requests, in simulated time (default: 60s)")
+                description = "with a seed: how long clients send requests (default: 60s)")
         int seconds;
 
         @Option(
@@ -451,8 +451,8 @@ public final class SimCommand implements Runnable {
             header = "Measure how many planted bugs are found",
             description = {
                 "Measure how many planted bugs are found, and check that harmless edits of the node"
-                    + " are not reported as bugs. The columns ops and faults give the size of the"
-                    + " shrunk failing run."
+                        + " are not reported as bugs. In the table, 'sim s' is simulated seconds;"
+                        + " 'ops' and 'faults' give the size of the shrunk run."
             },
             footer = {
                 "Examples:",

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * {@link SystemUnderTest}) in a user's jar.
  */
 public final class SystemLoader {
-    /** Our own node, which is not a {@link SystemUnderTest}. */
+    /** The name of our own node, which is not a {@link SystemUnderTest}. */
     static final String OURS = "raft";
 
     /** The lab's other systems. Each is made from a folder in docker/systems. */
@@ -124,7 +124,7 @@ public final class SystemLoader {
         } catch (MalformedURLException e) {
             throw new IllegalArgumentException("cannot read " + place, e);
         }
-        // Never closed: the driver's classes are loaded from it as long as the run lasts.
+        // This loader is never closed, because the driver may load classes until the run ends.
         var loader = new URLClassLoader(urls, SystemLoader.class.getClassLoader());
         try {
             List<SystemUnderTest> found =

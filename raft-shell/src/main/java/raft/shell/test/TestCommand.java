@@ -159,10 +159,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             names = "--faults",
             paramLabel = "LIST",
             completionCandidates = Candidates.Faults.class,
-            description =
-                    "what to break (default: "
-                            + USUAL_FAULTS
-                            + ", as far as the system supports them)")
+            description = "what to break (default: " + USUAL_FAULTS + ", where supported)")
     @Nullable String givenFaults;
 
     String faults = USUAL_FAULTS;
@@ -186,8 +183,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             defaultValue = "200",
             paramLabel = "N",
             description =
-                    "total requests per second (default: 200; 100 for --system, --image or"
-                            + " --compose with faults)")
+                    "total requests per second (default: 200; 100 if faults are used with"
+                            + " --system, --image or --compose)")
     double rate;
 
     @Option(
@@ -196,14 +193,15 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             paramLabel = "N",
             converter = MaelstromOptions.Concurrency.Reader.class,
             description =
-                    "number of clients; 2n means two per node (default: 10; 20 for --system,"
-                            + " --image or --compose with faults)")
+                    "number of clients; 2n means two per node (default: 10; 20 if faults are used"
+                            + " with --system, --image or --compose)")
     MaelstromOptions.Concurrency clients = new MaelstromOptions.Concurrency(10, false);
 
     int concurrency;
 
-    // The default is short on purpose. A write hangs if its leader is cut off. To see a stale read,
-    // a client must give up and write through the new leader while the old one still answers reads.
+    // The default is short on purpose. A write hangs if its leader is cut off. To expose a stale
+    // read,
+    // clients must give up and write to the new leader while the old one still answers reads.
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
@@ -274,8 +272,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         }
         List<String> members = compose.isGiven() ? compose.nodes() : programs.nodes(nodes);
         long chosenSeed = seed == null ? new SplittableRandom().nextLong(1, 1_000_000_000) : seed;
-        // Ctrl-C ends the run early, but its record must be complete. The hook asks the loop to
-        // stop, and waits until the run is saved and the containers are removed.
+        // Ctrl-C ends the run early, but its record must be complete. The hook asks the run to
+        // stop, and waits until it is saved and the containers are removed.
         Thread hook = new Thread(this::stopAndWait, "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         Session shell = session;
@@ -371,7 +369,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             keepCoverage(Path.of(results.run()));
             Path repeatable =
                     kind.equals("docker") ? null : keepScenario(parameters, results, members);
-            // With --chapter, a check has already failed, and this run only shows how.
+            // With --chapter, the chapter's check has already failed. This run only shows how.
             status =
                     programs.checksChapter()
                             ? ExitStatus.VIOLATION
@@ -630,7 +628,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
      *
      * <p>While a cluster has no leader, our node refuses requests at once, but most stores let them
      * time out. The usual ten clients would then often send less than half of the requested rate,
-     * and the run would not count as evidence. So other stores get more clients and a lower rate.
+     * and the verdict would be "not enough evidence". So other stores get more clients and a lower
+     * rate.
      */
     private void chooseDefaultsOfOtherStores() {
         if (givenFaults == null) {

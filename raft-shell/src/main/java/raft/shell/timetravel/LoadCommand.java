@@ -46,7 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** {@code load}: opens a simulated run, in which the user can move in time. */
+/** {@code load}: opens a simulated run, so that the user can step forwards and back in it. */
 @Command(
         name = "load",
         description = "Open a simulated run, so that you can step forwards and back in it.",

@@ -31,8 +31,8 @@ public final class MeddleCommands {
             description = "List what can happen next: messages, timers and fsyncs.",
             footer = {
                 "",
-                "Labels start with m for a message, t for a timer, d for work of a disk, c for a"
-                        + " client, f for a fault, and o for anything else.",
+                "An event's label starts with m for a message, t for a timer, d for a disk, c for"
+                        + " a client, f for a fault, and o for anything else.",
                 "",
                 "Examples:",
                 "  pending",
@@ -132,7 +132,9 @@ public final class MeddleCommands {
         @Parameters(
                 index = "0",
                 paramLabel = "EVENT",
-                description = "a label from 'pending'; 'next' and n1->n3 mean the next message")
+                description =
+                        "a label from 'pending', 'next' (the next message), or n1->n3 (the next on"
+                                + " that link)")
         String which = "";
 
         /** Returns the change, or null if it does not apply to events of this sort. */
@@ -223,8 +225,8 @@ public final class MeddleCommands {
             })
     public static final class Drop extends Meddle {
         /**
-         * A failed fsync counts as a fault. The ids of such faults start here, so that they differ
-         * from the ids that 'inject' uses.
+         * A failed fsync counts as a fault. Its id is this number plus the sequence number of the
+         * event.
          */
         private static final long FIRST_FAULT_ID = 1_000_000;
 

@@ -29,7 +29,7 @@ import java.util.Map;
             "Shows the last event that changed the field, then its cause, and so on."
                     + " 'goto #EVENT' goes to one of these events.",
             "Fields: role, term, votedFor, leader, commit, last (the last log entry), snapshot,"
-                    + " members, state.",
+                    + " members, state (up, paused or down).",
             "",
             "Examples:",
             "  why                 explain the violation, if there is one",
@@ -41,14 +41,14 @@ public final class WhyVerb extends TravelCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "FIELD",
-            description = "a node, or a field such as n1.term (default: explain the violation)")
+            description = "such as n1.term; n1 means n1.role (default: explain the violation)")
     @Nullable String field;
 
     @Option(
             names = "--count",
             paramLabel = "N",
             defaultValue = "12",
-            description = "number of events (default: 12)")
+            description = "show at most N events (default: 12)")
     int count;
 
     @Override

@@ -18,7 +18,7 @@ public final class Paint {
         return colour ? COLOUR : PLAIN;
     }
 
-    /** Colours a text by a node's role; red is for nodes that do not answer. */
+    /** Colours a text by a node's role; an unknown role is red. */
     public String role(String role, String text) {
         return switch (role) {
             case "leader" -> sgr("1;32", text);

@@ -22,7 +22,7 @@ import java.util.Map;
 record LogBar(long first, long last, int entries, int cells, int width) {
     private static final int CELLS_MAX = 4;
 
-    /** Chooses a range and a scale that include the first difference between the logs. */
+    /** Chooses the range and scale so that the bars show where the logs begin to differ. */
     static LogBar of(List<Node> nodes, int room) {
         int width = Math.max(1, room);
         List<LogWindow> logs =

@@ -45,13 +45,13 @@ final class Reader {
 
     private static final Set<String> TOPICS = Set.of("role", "state", "truncate", "config");
 
-    /** How far to read back from the end of the longest log, to show a node that fell behind. */
+    /** To show a lagging node, read back at most this far from the end of the longest log. */
     private static final int ENTRIES_MAX = 600;
 
     private static final int ENTRIES_MIN = 200;
     private static final int EVENTS_MAX = 50;
 
-    /** Number of simulated events in which to look for the latest changes. */
+    /** Look for changes of the nodes in this many of the simulation's latest events. */
     private static final int MOMENTS = 3_000;
 
     /** A message takes at least this long to cross the screen, so that the user can see it. */
@@ -188,7 +188,7 @@ final class Reader {
         }
     }
 
-    /** Describes a change, or returns null if it is not worth a line. */
+    /** Describes a change of a node, or returns null if the change is not worth showing. */
     private static @Nullable Event event(String when, Transition change) {
         String node = change.node();
         if (!TOPICS.contains(change.topic())) {
@@ -304,8 +304,8 @@ final class Reader {
     }
 
     /**
-     * Returns the latest changes and faults. If time is stopped, it adds the simulation's last
-     * event.
+     * Returns the latest faults and changes of the nodes. If time is stopped, the list ends with
+     * the simulation's last event.
      */
     private static List<Event> events(Travel travel, boolean stopped) {
         long count = travel.eventCount();

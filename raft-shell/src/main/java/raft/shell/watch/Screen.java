@@ -220,7 +220,7 @@ final class Screen {
         return paint.role(colour(node, now), text);
     }
 
-    /** Returns the role that picks the colour: "candidate" for an old leader, "" if not up. */
+    /** Returns the role whose colour the node gets. An old leader looks like a candidate. */
     static String colour(Node node, Snapshot now) {
         return node.state() != State.UP ? "" : isOldLeader(node, now) ? "candidate" : node.role();
     }

@@ -12,7 +12,7 @@ import java.util.List;
  * Everything that the screen shows, at one moment.
  *
  * @param title which cluster this is
- * @param clock the current event and time of a simulated cluster; "" for others
+ * @param clock the event count and time of a simulated cluster; "" for other clusters
  * @param speed simulated seconds per second; null if the cluster does not run in virtual time
  * @param foreign whether another process started the cluster; if so, only that process can inject
  *     faults

@@ -51,7 +51,7 @@ public final class Watch {
 
     private static final List<String> HELP =
             List.of(
-                    "Keys run shell commands on the node that you chose, or else on the leader.",
+                    "Keys act on the node that you chose, or else on the leader.",
                     "",
                     "  p        partition: cut the node off from all others",
                     "  k        kill the node",
@@ -113,7 +113,7 @@ public final class Watch {
 
     /**
      * @param session the session whose cluster is shown
-     * @param tree given a line's first word, creates the commands needed to run that line
+     * @param tree creates the parser for a command, given the command's first word
      */
     public Watch(Terminal terminal, Session session, Function<String, CommandLine> tree)
             throws InterruptedException {

@@ -95,8 +95,8 @@ public final class HistoryRecorder {
     }
 
     /**
-     * The operations of one thread, up to the first one with an unknown outcome. Each client has a
-     * list of its own, so that the recording does not synchronise the threads under test.
+     * The operations of one thread, up to the first one with an unknown outcome. Each thread has
+     * its own list, so that the recording does not synchronise the threads under test.
      */
     private static final class Client {
         private final List<Call> calls = new ArrayList<>();
@@ -229,8 +229,8 @@ public final class HistoryRecorder {
 
     /**
      * Runs the same work in several threads at the same time, and waits for all of them. If some
-     * fail, the others continue, and the exception of the lowest-numbered thread is thrown at the
-     * end.
+     * fail, the others continue. Then this method throws the exception of the failed thread with
+     * the lowest number.
      */
     public void inThreads(int count, Work work) throws Exception {
         var start = new CountDownLatch(count);

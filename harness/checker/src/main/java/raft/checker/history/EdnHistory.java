@@ -83,7 +83,7 @@ final class EdnHistory {
             openValues.put(process, value);
         } else if (process >= 0) {
             Value asked = openValues.remove(process);
-            // A completion keeps the invocation's value, unless it is an :ok with a :value.
+            // Only an :ok uses its own :value, if any. Otherwise use the invocation's value.
             boolean learnt = type == HistoryEvent.Type.OK && given != null;
             value = learnt || asked == null ? value : asked;
         }

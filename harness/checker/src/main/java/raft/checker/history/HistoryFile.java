@@ -16,8 +16,8 @@ import java.util.function.LongConsumer;
  * that can be streamed event by event, as often as needed.
  *
  * <p>If a file has no header, the first pass over its events determines the model. That pass also
- * finds out whether the operations store [key value] pairs, as in many Jepsen histories. If the
- * format does not order the operations by time, {@link #stream} sorts them in temporary files.
+ * finds out whether the operations' values are [key value] pairs, as in many Jepsen histories. If
+ * the format does not order the operations by time, {@link #stream} sorts them in temporary files.
  */
 public final class HistoryFile implements Closeable {
     private final Path path;
@@ -118,8 +118,8 @@ public final class HistoryFile implements Closeable {
     }
 
     /**
-     * Returns whether keys must be split off the values. Only Jepsen's formats (EDN and log) store
-     * a key there.
+     * Returns whether keys must be split off the values. Only Jepsen's formats (EDN and log) put
+     * keys into values.
      */
     private boolean keyed(Survey all) {
         return format != HistoryFormat.OPERATIONS_JSON && all.keyed();

@@ -86,7 +86,10 @@ public enum HistoryFormat {
         return lower.contains("\"call\"") || lower.contains("\"input\"");
     }
 
-    /** Reads a file of any format. {@code warnings} receives one sentence for each oddity. */
+    /**
+     * Reads a file of any format. {@code warnings} receives one sentence for each suspicious line
+     * of a JSON Lines file.
+     */
     public static History read(Path file, Consumer<String> warnings) throws IOException {
         return read(file, detect(file), warnings);
     }

@@ -317,8 +317,8 @@ public final class HistoryIndex implements AutoCloseable {
         }
 
         /**
-         * Returns the invocation that this completion belongs to, or -1, and links the invocation
-         * to this completion.
+         * Links a completion with its invocation. Returns the invocation's number, or -1 if the
+         * event completes no operation.
          */
         private int partner(HistoryEvent event) {
             if (event.process() == HistoryEvent.NEMESIS) {
@@ -609,7 +609,7 @@ public final class HistoryIndex implements AutoCloseable {
     }
 
     /**
-     * Returns whether this event is the invocation of a client, that is, the start of an operation.
+     * Returns whether this event starts a client's operation.
      *
      * @param event the event's number
      */

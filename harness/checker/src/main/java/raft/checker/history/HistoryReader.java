@@ -9,7 +9,7 @@ import java.util.function.LongConsumer;
 
 /**
  * Reads histories in the lab's own JSON Lines format. A killed harness can leave the last line
- * incomplete, so that causes only a warning. Every other mistake is a {@link
+ * incomplete. Such a line causes only a warning. Every other mistake is a {@link
  * HistoryFormatException} with line and column.
  */
 public final class HistoryReader {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * Reads and writes Jepsen's log lines. They look like {@code INFO jepsen.util - 0 :invoke :write
- * 3}, {@code … jepsen.util: 0 :invoke :write 3} or, in its history.txt, {@code 0 :invoke :write 3}.
+ * 3}, {@code … jepsen.util: 0 :invoke :write 3} or, in history.txt, {@code 0 :invoke :write 3}.
  * Other lines of the log are skipped.
  *
  * <p>An error can take the place of the value, as in {@code :info :write :timed-out}; the
@@ -25,7 +25,7 @@ final class JepsenLog {
                     "(?:.*?jepsen\\.\\S+?(?: -|:)\\s+)?(\\S+)\\s+:(invoke|ok|fail|info)\\s+:(\\S+)"
                             + "(?:\\s+(.*))?");
 
-    /** Some logs end their lines with a hint, which says nothing about the outcome. */
+    /** Some logs end their lines with ":hint N", which says nothing about the outcome. */
     private static final Pattern HINT = Pattern.compile("\\s*:hint\\s+-?\\d+\\s*$");
 
     /**

@@ -40,8 +40,8 @@ final class KeyPairs {
     }
 
     /**
-     * Returns the event with its key split off its value. Events must be passed in order. A
-     * completion without a key gets the key of its invocation and keeps its value.
+     * Splits the event's pair into a key and a value. Events must be passed in order. A completion
+     * without a key gets the key of its invocation and keeps its value.
      */
     HistoryEvent without(HistoryEvent e) {
         if (e.process() == HistoryEvent.NEMESIS) {

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
  * missing, null or negative, or if the output has "unknown": true.
  *
  * <p>The input may also be {@code {"op": "cas", "expected": 1, "new": 2}}, or have the fields
- * {@code f} and {@code value} of the lab's own format. The output may be just the value, unless
- * that is an object. A cas whose output has {@code "ok": false} did not find the expected value. An
- * acquire or release with that output had no effect.
+ * {@code f} and {@code value} of the lab's own format. A result that is not an object may be given
+ * directly, as in {@code "output": 1}. A cas whose output has {@code "ok": false} did not find the
+ * expected value. An acquire or release with that output had no effect.
  */
 final class OperationsJson {
     private static final List<String> NUMBERED_KV = List.of("get", "put", "append");
@@ -97,7 +97,8 @@ final class OperationsJson {
             throw in.error("an operation was expected, not " + in.here());
         }
         List<Value> map = new ArrayList<>();
-        // Objects and lists both become Seqs, so only the text shows which one the output is.
+        // The parser returns a Seq for both objects and lists, so look at the output's first
+        // character.
         boolean outputIsObject = false;
         for (boolean more = Json.open(in); more; more = Json.more(in, '}')) {
             String name = Json.name(in);
@@ -149,10 +150,10 @@ final class OperationsJson {
     }
 
     /**
-     * Returns the process of an operation. A Porcupine client's operations may overlap, but those
-     * of a process must not. So each operation gets a process of its own. Only the lock operations
-     * of a client share one process, because a lock must know its holder. The checker refuses the
-     * history if these lock operations overlap.
+     * Returns the process of an operation. In Porcupine, a client's operations may overlap. In the
+     * lab's histories, the operations of a process must not. So each operation gets a process of
+     * its own. Only the lock operations of a client share one process, because a lock must know its
+     * holder. The checker refuses the history if these lock operations overlap.
      */
     private long process(int at, long number, String f, List<Value> operation)
             throws HistoryFormatException {
@@ -201,8 +202,8 @@ final class OperationsJson {
     }
 
     private Value answered(int at, List<Value> answer) throws HistoryFormatException {
-        // A missing "value" means nil, because Go may omit an empty value. But if we recognize none
-        // of the fields, one of them may hold the result, so refuse the object.
+        // A missing "value" means nil, because Go may omit an empty value. But refuse an output
+        // that has only unrecognized fields, because one of them may hold the result.
         if (!answer.isEmpty() && first(answer, "value", "exists", "ok", "unknown") == null) {
             throw in.errorAt(
                     at, "the output is an object without \"value\"; write {\"value\": RESULT}");
@@ -313,8 +314,8 @@ final class OperationsJson {
     }
 
     /**
-     * Writes one operation. Skips operations that failed, because the format cannot express that. A
-     * cas that found another value is written with "ok": false.
+     * Writes one operation. A cas that found another value is written with "ok": false. All other
+     * failed operations are left out.
      */
     private static void write(StringBuilder out, HistoryEvent call, @Nullable HistoryEvent end) {
         boolean refused = end != null && end.refusedCas();

@@ -56,8 +56,8 @@ final class Survey {
      * list, as in [key [old new]].
      *
      * <p>At least one invocation must also show that the first element is a key. A read or cas
-     * shows this if its first element is not nil. Any other operation shows this with the value
-     * [key nil]. (A versioned register has pairs too, but its reads are invoked with [nil nil].)
+     * shows this if that element is not nil. Any other operation shows this with the value [key
+     * nil]. (A versioned register has pairs too, but its reads are invoked with [nil nil].)
      */
     boolean keyed() {
         return allPairs && shown;

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  *     handles such operations much faster. If in doubt, return false
  * @param part the part of the history that an operation belongs to, for example its key. Each part
  *     is checked separately, so operations of one part must not see or change another part. If the
- *     history cannot be split, return NIL for all operations
+ *     history cannot be split, return {@link Value#NIL} for all operations
  * @param processMatters whether {@code step} reads {@link Operation#process}
  * @param shape the family that the model belongs to, if the checker has a faster algorithm for it
  */

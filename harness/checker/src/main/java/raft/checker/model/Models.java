@@ -390,8 +390,8 @@ public final class Models {
 
     /**
      * @param token the last fencing token that is known
-     * @param known whether {@code token} is the holder's. If not, the holder's acquire returned no
-     *     token, so its token is some greater number
+     * @param known whether {@code token} is the holder's. If not, the holder's token is unknown,
+     *     but greater than {@code token}
      */
     private record LockState(boolean held, long holder, long token, boolean known) {
         @Override

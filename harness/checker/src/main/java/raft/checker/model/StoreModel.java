@@ -90,8 +90,8 @@ final class StoreModel {
         /**
          * @param token the newest fencing token. If no client has seen that token, this is a lower
          *     bound for it
-         * @param known whether {@code token} is certainly the holder's. An acquire without an
-         *     answer may have received any greater token
+         * @param known whether {@code token} is certainly the holder's. If an acquire got no
+         *     answer, the holder's token may be greater
          */
         record Lock(boolean held, long holder, long token, boolean known) implements Content {
             @Override
@@ -113,7 +113,7 @@ final class StoreModel {
 
     /**
      * Returns whether an operation never changes the state. A read that returns a token may change
-     * it, because later answers must agree with that token.
+     * the state, because later answers must agree with that token.
      */
     private static boolean isPure(Operation operation) {
         return operation.outcome() == Outcome.REFUSED

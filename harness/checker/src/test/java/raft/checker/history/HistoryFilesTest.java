@@ -136,7 +136,8 @@ class HistoryFilesTest {
     }
 
     /**
-     * If invalid bytes were replaced, two different values could look equal and hide a stale read.
+     * If the reader turned invalid bytes into U+FFFD, two different values could look equal and
+     * hide a stale read.
      */
     @Test
     void bytesThatAreNotUtf8AreRefused() throws IOException {
@@ -448,7 +449,7 @@ class HistoryFilesTest {
         assertThat(isValid(increments.replace("\"output\":1", "\"output\":2"))).isFalse();
         assertThat(isValid(increments.replace("\"output\":3", "\"output\":2"))).isFalse();
 
-        // In a Jepsen log, :ok may repeat the amount added. It must not be taken for the total.
+        // In a Jepsen log, :ok may repeat the amount added. That amount is not the total.
         Path file = folder.resolve("amounts");
         Files.writeString(file, "0 :invoke :increment 2\n0 :ok :increment 2\n".repeat(2));
         assertThat(isValid(OperationsJson.write(HistoryFormat.read(file, w -> {})))).isTrue();

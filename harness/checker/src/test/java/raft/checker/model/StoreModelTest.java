@@ -97,7 +97,9 @@ final class StoreModelTest {
         assertThat(verdict()).isEqualTo(Verdict.Violation.class);
     }
 
-    /** The lock's last known token is 7. Then an acquire without an answer takes effect. */
+    /**
+     * The lock's last known token is 7. Then a request to acquire it times out but takes effect.
+     */
     @ParameterizedTest
     @CsvSource({
         "read, 57, 57, 58, true",

@@ -213,8 +213,8 @@ public final class Cleaner {
     }
 
     /**
-     * Deletes a temporary file or folder, with retries. A child of the killed process may still be
-     * changing it.
+     * Deletes a temporary file or folder, with retries. If a build was killed, its child processes
+     * may still be writing there.
      */
     private static void deleteHalfMade(Path path) throws IOException {
         for (int triesLeft = DELETE_TRIES; ; triesLeft--) {

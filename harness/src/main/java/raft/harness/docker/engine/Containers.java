@@ -183,8 +183,8 @@ public final class Containers implements AutoCloseable {
     private String createNetwork() throws EngineException {
         List<String> taken = takenSubnets();
         String lastReason =
-                "none of 10.77.0.0/16 to 10.92.0.0/16 is free; run ./raft clean, or docker network"
-                        + " prune";
+                "no subnet from 10.77.0.0 to 10.92.255.255 is free; run ./raft clean or docker"
+                        + " network prune";
         for (String subnet : Subnets.candidates(options.runId(), taken, NETWORK_TRIES)) {
             try {
                 createNetwork(subnet);
@@ -507,8 +507,8 @@ public final class Containers implements AutoCloseable {
     /**
      * Returns the pod's own address if this machine can reach it, otherwise the published port. The
      * pod's address is better, because Docker's proxy accepts connections to a published port even
-     * if the node is dead. A refused connection, which would prove that a request had no effect,
-     * then looks like a lost connection.
+     * if the node is dead. The client then sees a lost connection instead of a refused one, and
+     * cannot tell that its request had no effect.
      */
     private InetSocketAddress reachable(String node, String net, int port)
             throws UnknownHostException {

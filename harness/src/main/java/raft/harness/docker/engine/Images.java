@@ -312,8 +312,8 @@ public final class Images {
 
     /**
      * Returns the tags of raftlab/base and raftlab/net, and builds these images if they are
-     * missing. They are based on debian:bookworm-slim if it is present or can be pulled, otherwise
-     * on packages of this machine.
+     * missing. They are based on debian:bookworm-slim if possible, otherwise on this machine's
+     * packages.
      */
     private Bases bases() throws IOException {
         Bases made = basesOfNow();
@@ -397,8 +397,8 @@ public final class Images {
                         why ->
                                 "no base image: "
                                         + DEBIAN
-                                        + " is not present and cannot be pulled, and building one"
-                                        + " failed: "
+                                        + " is unavailable or unusable here, and building a"
+                                        + " replacement failed: "
                                         + why
                                         + " (full log: "
                                         + log

@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
  * {@code docker exec} for each command would cost 100 ms, and a partition takes about thirty
  * commands.
  *
- * <p>It runs one command at a time; calls from several threads wait for their turn. If the shell
- * dies, for example because its container was removed, the current command and all later ones fail.
+ * <p>The shell runs one command at a time; calls from several threads wait for their turn. If the
+ * shell dies, for example because its container was removed, the current command and all later ones
+ * fail.
  */
 public final class PodShell implements AutoCloseable {
     /** The output of a command (both streams) and its exit status. */

@@ -25,8 +25,8 @@ public final class RunAuthority implements AutoCloseable {
     private static final String HARNESS = "harness";
 
     /**
-     * The password protects nothing: the key store exists only during the run, in a private folder.
-     * So the store can use the weaker format JKS, which is faster than PKCS12.
+     * The key store exists only during the run, in a private folder. So it needs no secret
+     * password, and can use the format JKS, which is weaker but faster than PKCS12.
      */
     private static final String PASSWORD = "raftlab";
 

@@ -43,7 +43,7 @@ enum RuntimeImage {
         return Files.isExecutable(JLINK);
     }
 
-    /** Returns a hash of everything that affects the result. */
+    /** Returns a hash of everything that affects the runtime. */
     String key() {
         return Hashes.shortHash(
                 System.getProperty("java.runtime.version", "")
@@ -75,8 +75,7 @@ enum RuntimeImage {
                 } else {
                     Files.createSymbolicLink(work.resolve("jre"), JAVA_HOME);
                 }
-                // Move it in one step: other processes then see either nothing or a complete
-                // folder.
+                // Move the folder atomically, so that other processes never see a partial one.
                 Files.move(work, ready, StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 FileTools.deleteTree(work);

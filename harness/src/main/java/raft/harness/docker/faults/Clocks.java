@@ -28,9 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>There are two modes (see {@code docker/faults/run}). In the first, the wall clock is wrong by
  * an offset, which can change while the process runs. In the second, all clocks run at a wrong
  * rate, which is fixed when the process starts. A node's offset is the sum of all its active jumps
- * and strobes (jumps that switch on and off). {@link Injector} has one thread ({@link Lane}) for
- * offsets and one for each node. Change offsets only from the former, and a node's rate only from
- * that node's thread.
+ * and strobes (jumps that switch on and off). {@link Injector} must change all offsets on its
+ * thread ({@link Lane}) for clocks, and a node's rate on its thread for that node.
  */
 final class Clocks {
 

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * <p>All rules are in a chain of our own, so removing them cannot affect other rules. Peers send
  * test packets, called probes. The chain counts each peer's probes twice: when they arrive, and
  * again after the rules that drop packets. A probe that was counted only the first time was dropped
- * by the rule in between. This proves a cut; the mere presence of a rule would not.
+ * by the rule in between. This proves that the link is cut; the mere presence of a rule would not.
  */
 public final class CutRules {
     public static final String CHAIN = "RAFTLAB";
@@ -160,7 +160,7 @@ public final class CutRules {
         return tool + "-save -c -t filter | grep -e '-A " + CHAIN + " ' || true";
     }
 
-    /** Returns the counts by the sender's name. */
+    /** Parses the output of iptables-save, and returns each sender's probe counts. */
     static Map<String, Count> counts(String saved) {
         Map<String, Long> arrived = new TreeMap<>();
         Map<String, Long> passed = new TreeMap<>();

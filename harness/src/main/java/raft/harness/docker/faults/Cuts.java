@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
 
 /**
- * Drops packets on the links of one cluster, either all of them or some at random.
+ * Cuts links between the nodes of one cluster, or makes links lose packets at random.
  *
  * <p>The firewall rules are always computed from all active faults: every change rewrites our whole
  * iptables chain in every pod. If two cuts share a link, it stays closed until both are healed. Use
@@ -234,7 +234,7 @@ final class Cuts {
     /**
      * Proves the state of all links with probes. It tests every directed pair of nodes, because a
      * filter that cuts too much is as wrong as one that cuts too little. The firewall rules count
-     * the probes; their counters start at 0 because the rules were just rewritten.
+     * the probes. The counts start at 0, because the rules were just rewritten.
      */
     private FaultOutcome prove(String what, Set<Link> blocked, Map<Link, Double> loss)
             throws IOException {

@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Injects disk faults into one node. Damage to files happens while the process is down. Other
- * faults change how the disk behaves while the process runs, through the library {@code
- * docker/faults/disk.c}. The library also records which bytes were synced. This class runs its
- * commands in the pod's container for network and faults, which sees the node's files at {@value
- * #FILES}. Call its methods only in the node's {@link Lane}.
+ * Injects disk faults into one node. Files are damaged while the node is down. Other faults change
+ * how the disk behaves while the node runs, through the library {@code docker/faults/disk.c}. The
+ * library also records which bytes were synced. This class runs its commands in the pod's container
+ * for network and faults, which sees the node's files at {@value #FILES}. Use this class only in
+ * the node's {@link Lane}.
  */
 public final class Disks {
 
@@ -36,7 +36,7 @@ public final class Disks {
     private static final String CONTROL = "/raftlab/disk";
     private static final long COMMAND_MILLIS = 20_000;
 
-    /** Indexes of the 8-byte words in the control file; see disk.c. */
+    /** Indexes of the 8-byte words in the file that controls disk.c. */
     private static final int HOLD = 1;
 
     private static final int SLOW = 2;

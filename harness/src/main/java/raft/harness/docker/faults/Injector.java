@@ -428,7 +428,7 @@ public final class Injector implements AutoCloseable {
                 name
                         + (repaired
                                 ? " has all entries that it had acknowledged"
-                                : " still waits for entries that it had acknowledged"));
+                                : " still lacks entries that it had acknowledged"));
         return new FaultOutcome(repaired ? Status.INSTALLED : Status.INDETERMINATE, evidence);
     }
 

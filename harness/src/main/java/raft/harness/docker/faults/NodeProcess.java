@@ -43,7 +43,7 @@ final class NodeProcess {
     /** Faults whose pause ended early, because the paused process was killed and started again. */
     private final TreeSet<Long> overtaken = new TreeSet<>();
 
-    /** Whether a fault has ended or may still end the process. Reset once a new process answers. */
+    /** Whether a fault would explain an exit of the process. Reset once a new process answers. */
     private boolean harmed;
 
     NodeProcess(Engine engine, Pod pod, StatusProbe statuses, long startupMillis) {
@@ -151,7 +151,7 @@ final class NodeProcess {
         return guarded(() -> resumeNow(fault));
     }
 
-    /** Notes that a fault may still end this process, so its end does not count as a crash. */
+    /** Notes that a fault may still end this process, so an exit does not count as a crash. */
     void markHarmed() {
         harmed = true;
     }
@@ -319,7 +319,7 @@ final class NodeProcess {
     }
 
     private FaultOutcome proveAnswering(String how) throws IOException {
-        // Do not ask again after the first answer: a busy node may not answer the next request.
+        // Keep the first answer, because a busy node might not answer a second time.
         NodeStatus[] last = {NodeStatus.unreachable(pod.node())};
         boolean settled =
                 waitFor(

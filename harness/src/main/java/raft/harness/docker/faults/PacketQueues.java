@@ -346,7 +346,7 @@ final class PacketQueues {
     }
 
     /**
-     * Proves that packets on the fault's links no longer pass a queue. Links that other faults
+     * Proves that packets on the fault's links no longer enter a queue. Links that other faults
      * still affect are skipped.
      */
     private FaultOutcome proveGone(Packets packets) throws IOException {
@@ -367,7 +367,7 @@ final class PacketQueues {
                 evidence.add(
                         String.format(
                                 Locale.ROOT,
-                                "%s probes on %s: %d sent, %d arrived, %d passed a queue",
+                                "%s probes on %s: %d sent, %d arrived, %d entered a queue",
                                 family,
                                 link,
                                 there.sent,

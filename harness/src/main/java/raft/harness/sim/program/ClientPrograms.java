@@ -156,7 +156,7 @@ public final class ClientPrograms implements SystemClients {
         nodes.forEach((name, address) -> this.nodes.put(name, new Node(name, address)));
     }
 
-    /** Whether the protocol has this operation. */
+    /** Whether client programs can get this operation. */
     public static boolean serves(String function) {
         return JsonOperations.REQUESTS.contains(function) && !function.equals("echo");
     }
@@ -388,7 +388,7 @@ public final class ClientPrograms implements SystemClients {
         node.idle.remove(client);
         node.startingCount -= client.isReady ? 0 : 1;
         if (client.isStuck) {
-            return; // Its request has timed out long ago, and the user was told.
+            return; // The user was told, and the request ends with its timeout.
         }
         node.crashedNanos = System.nanoTime();
         node.problem = problem;
@@ -516,9 +516,9 @@ public final class ClientPrograms implements SystemClients {
                                         + " answered: "
                                         + error);
                     }
-                    return "no "
+                    return "every "
                             + probe.f
-                            + " works at "
+                            + " failed at "
                             + node
                             + " ("
                             + named(node).address

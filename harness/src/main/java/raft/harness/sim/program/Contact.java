@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Starts a program once, before the run, to learn what it can do. */
+/** Starts a program briefly before the run, to learn what it can do. */
 public final class Contact {
     /** Time limit for the answer to init, the same as in Maelstrom. */
     static final long INIT_MILLIS = 10_000;
@@ -23,7 +23,7 @@ public final class Contact {
      * Starts one process, sends it init, and ends it. The init message offers the lab's protocol
      * extension for virtual time (see docs/programs.md).
      *
-     * <p>If that fails, this method tries again without the extension, because the program may not
+     * <p>If init fails, this method tries again without the extension, because the program may not
      * accept unknown fields.
      *
      * @throws IOException if the program does not answer init; the message is one sentence

@@ -84,7 +84,7 @@ public final class Course {
     }
 
     /**
-     * Checks all chapters up to this one, and stops at the first failure.
+     * Checks all chapters up to {@code last}, and stops at the first failure.
      *
      * @param progress receives a line for each chapter
      * @return null if the program passes
@@ -164,7 +164,7 @@ public final class Course {
         return null;
     }
 
-    /** Returns whether a rule is the subject of chapter 5, so chapter 4 ignores it. */
+    /** Returns whether a rule is the subject of chapter 5. Chapter 4 ignores such rules. */
     private static boolean isForLater(String rule) {
         return Stream.of(
                         Judgment.LINEARIZABILITY,

@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
  * A scheduled event in a {@link ProgramCluster}.
  *
  * @param sequence number of the event; events at the same time happen in this order
- * @param cause the sequence number of the event that caused this one, or 0
+ * @param cause the event that caused this one: n for the n-th event that happened, or 0
  */
 record Event(long timeNanos, long sequence, long cause, What what) implements Comparable<Event> {
     sealed interface What {}

@@ -25,8 +25,8 @@ class LiveSteps implements StepNode {
     private static final int MESSAGES_MAX = 10_000;
 
     /**
-     * All nodes that have begun a step and are not closed yet. One thread watches them and kills
-     * each process whose step takes too long.
+     * Holds each node from its first step until it is closed. One thread watches these nodes and
+     * kills each process whose step takes too long.
      */
     private static final Set<LiveSteps> BUSY = ConcurrentHashMap.newKeySet();
 
@@ -126,7 +126,7 @@ class LiveSteps implements StepNode {
             problem =
                     "has not finished its step for "
                             + STEP_MILLIS / 1000
-                            + " s; each answer must end with a message of type step to "
+                            + " s; each answer must end with a 'step' message addressed to "
                             + ProgramCluster.LAB;
         }
         return new Answer(messages, problem);

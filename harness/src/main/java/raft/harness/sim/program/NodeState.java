@@ -50,7 +50,7 @@ final class NodeState {
     private boolean knowsLog = true;
 
     /**
-     * @param rules checks what the program reports
+     * @param rules checks the changes of this state against Raft's rules
      */
     NodeState(String node, RaftRules rules) {
         this.node = node;
@@ -328,7 +328,7 @@ final class NodeState {
     private void changed(String topic, String value, String words, long millis) {
         var change = new Transition(node, ++transitionCount, millis, topic, term, value, words);
         transitions.addLast(change);
-        // Messages show terms, votes and leaders, but not exactly what a node has committed.
+        // Derived commits and truncations may be inexact, so the rules check only reported ones.
         if (reports || !(topic.equals("commit") || topic.equals("truncate"))) {
             rules.see(change);
         }

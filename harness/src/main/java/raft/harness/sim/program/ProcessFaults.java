@@ -223,7 +223,7 @@ final class ProcessFaults {
         return true;
     }
 
-    /** Restarts one node after another. An even phase stops a node, an odd one starts it. */
+    /** Restarts one node after another. Each node takes two phases: stop, then start. */
     private boolean roll(Event.FaultChange change, List<ProgramNode> nodes, boolean first) {
         List<ProgramNode> one = List.of(nodes.get(change.phase / 2));
         boolean over =

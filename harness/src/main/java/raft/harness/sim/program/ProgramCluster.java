@@ -50,7 +50,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
      */
     static final String LAB = "lab";
 
-    /** The rule that a program breaks if its error has nothing to do with Raft. */
+    /** The rule name for errors that have nothing to do with Raft, such as a bad message. */
     static final String RULE = "program";
 
     /** Services of Maelstrom that the lab does not have. */
@@ -263,7 +263,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         }
     }
 
-    /** Records an error of a program. It ends the run early. */
+    /** Records an error of a program. The run then ends early. */
     final void broken(String sentence) {
         broken(Judgment.violation(RULE, sentence));
     }

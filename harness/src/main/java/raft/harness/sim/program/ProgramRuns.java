@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 /** Runs a program many times in virtual time. Each run can be repeated from its scenario. */
 public final class ProgramRuns {
     /**
-     * How long clients wait for an answer. To get a stale read from an old leader, clients must
-     * write through the new leader while the old one still answers. So they must give up quickly.
+     * How long clients wait for an answer. The time is short, so that clients soon give up on an
+     * old leader and write through the new one. Only then can the old leader return a stale read.
      */
     public static final long TIMEOUT_NANOS = 500_000_000;
 
@@ -80,9 +80,9 @@ public final class ProgramRuns {
     }
 
     /**
-     * Gives a node's processes their own folder, because going back in time replaces the cluster
-     * but may keep the processes. Each answer includes what the process printed on standard error,
-     * so that {@link StepMemory} remembers that text too.
+     * Runs a node's program in a folder of its own. Going back in time deletes the cluster's
+     * folder, but the program may keep running. Each answer includes what the program printed on
+     * standard error, so that {@link StepMemory} remembers that text too.
      */
     private StepNode apart(ProgramNode node) {
         Path folder = temporaryFolder();
@@ -116,7 +116,7 @@ public final class ProgramRuns {
         }
     }
 
-    /** Wraps the processes of a node. */
+    /** Wraps the {@link StepNode} that runs a node's program. */
     @FunctionalInterface
     private interface Wrapper {
         StepNode around(ProgramNode node, StepNode steps);
@@ -165,7 +165,7 @@ public final class ProgramRuns {
     }
 
     /**
-     * Runs a scenario twice, to check that the program repeats its answers.
+     * Runs a scenario twice, to check that the program gives the same answers both times.
      *
      * @return a description of the first answer that differs, or ""
      */
@@ -173,7 +173,7 @@ public final class ProgramRuns {
         Map<String, List<String>> answers = new ConcurrentHashMap<>();
         Judgment first = SimRun.run(scenario, comparing(answers, false), null).judgment();
         if (first.rule().equals(ProgramCluster.RULE)) {
-            return ""; // The program does not work, perhaps it hangs. The test itself will say so.
+            return ""; // The program is broken or hangs. The real test run will report that.
         }
         String what = SimRun.run(scenario, comparing(answers, true), null).judgment().words();
         return what.contains(DIFFERENTLY) ? what : "";

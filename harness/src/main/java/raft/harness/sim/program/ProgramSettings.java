@@ -17,7 +17,7 @@ import java.util.List;
  * @param killsAll whether kills are allowed even if the program keeps its state only in memory
  * @param network delays, losses and duplicates that happen without any fault
  * @param folder folder in which the processes run, with their disks, logs and messages
- * @param chapter the chapter of the course whose rules also apply, or null
+ * @param chapter a chapter of docs/course that adds rules to check, or null
  */
 public record ProgramSettings(
         Program program,

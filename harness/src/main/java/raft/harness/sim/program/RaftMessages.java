@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
  */
 final class RaftMessages {
     /**
-     * Maximum number of remembered requests. Answered requests are kept too, because a duplicate
-     * can arrive later.
+     * Maximum number of remembered requests. Answered requests are kept too, because a second
+     * answer can follow.
      */
     private static final int REQUESTS_MAX = 10_000;
 
@@ -69,8 +69,8 @@ final class RaftMessages {
      * @param term the leader's term
      * @param entryTerm the entry's own term; 0 if the message does not say
      * @param number number of the message that acknowledged it
-     * @param late a request that ends before this entry, but that the follower accepted after it;
-     *     null if there is none
+     * @param late a request that the follower accepted later, and that ends at a lower index; null
+     *     if there is none
      */
     private record Acknowledged(
             int life,
@@ -209,8 +209,8 @@ final class RaftMessages {
     }
 
     /**
-     * Checks the votes of a node that acts as a leader. Skips the check if the lab saw no vote in
-     * its election, because the program might use other field names.
+     * Checks the votes of a node that acts as a leader. Skips the check if the lab saw no vote for
+     * that node, because the program might use other field names.
      */
     private Judgment leads(ProgramNode leader, long term) {
         Election election = elections.get(leader);

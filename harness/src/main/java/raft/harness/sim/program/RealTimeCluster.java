@@ -115,13 +115,13 @@ public final class RealTimeCluster extends ProgramCluster {
                     && cluster.nodes.stream().anyMatch(node -> !node.ready)) {
                 cluster.turn(cluster.nowNanos() + SECOND_NANOS);
             }
-            // The first election can break a rule of Raft. That is a violation, not a failed start.
+            // Only errors unrelated to Raft fail the start. A broken rule of Raft is a violation.
             Judgment broken = Judgment.merge(cluster.brokenRules());
             if (broken.rule().equals(RULE)) {
                 throw new IOException(broken.words());
             }
             ready = true;
-            // The run begins now, so the times in its message log match those in its history.
+            // Reset the clock, so that the times in the message log match those in the history.
             cluster.startNanos = System.nanoTime();
             return cluster;
         } catch (InterruptedException e) {
@@ -284,8 +284,8 @@ public final class RealTimeCluster extends ProgramCluster {
     }
 
     /**
-     * Adds to the queue, and waits while it is full. Once the cluster is closed it gives up,
-     * because no thread empties the queue any more.
+     * Adds to the queue, and waits while it is full. Gives up once the cluster is closed, because
+     * no thread empties the queue any more.
      */
     private void put(Incoming what) {
         try {

@@ -41,7 +41,7 @@ class StepCluster extends ProgramCluster implements Steppable {
     private long clientDraws;
     private @Nullable Trace trace;
 
-    /** The processes of a node, and the events that reached it while it was frozen. */
+    /** The process of a node, and the events that reached the node while it was frozen. */
     private static final class Seat {
         final StepNode steps;
         final ArrayDeque<Event.What> held = new ArrayDeque<>();
@@ -68,7 +68,7 @@ class StepCluster extends ProgramCluster implements Steppable {
     /**
      * Starts all nodes at time 0.
      *
-     * @param steps creates the object that runs a node's processes
+     * @param steps creates the object that runs a node's program
      */
     StepCluster(
             ProgramSettings settings,
@@ -156,7 +156,7 @@ class StepCluster extends ProgramCluster implements Steppable {
             }
         }
         if (answer.problem().equals(StepNode.KILLED)) {
-            // The lab does not know what the unfinished step has saved.
+            // The lab does not know what the program saved before it was killed.
             seat(node).mustRecover = false;
             kill(node);
         } else if (!answer.problem().isEmpty()) {
@@ -349,8 +349,7 @@ class StepCluster extends ProgramCluster implements Steppable {
 
     /**
      * If the run checks a chapter of docs/course, demands that there is a leader and that all logs
-     * have caught up. This gives a precise error message. In other runs, the final reads are enough
-     * to show that the cluster works again.
+     * have caught up. Other runs rely on the final reads to show that the cluster works again.
      */
     @Override
     public void demandLiveness() {

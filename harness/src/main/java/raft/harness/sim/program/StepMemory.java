@@ -14,8 +14,8 @@ import java.util.function.Supplier;
  *
  * <p>Going back creates a new cluster, which replays the run. As long as a node receives the same
  * input lines as before, it gives the remembered answers. When a line differs or no answer is left,
- * a real process takes over. A process of an earlier cluster is reused if it stopped at exactly
- * this point. Otherwise a new process receives all earlier lines again.
+ * a real process takes over. A process of an earlier cluster is reused if it has handled exactly
+ * the lines so far. Otherwise a new process receives all earlier lines again.
  */
 final class StepMemory {
     private enum Kind {

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks Raft's rules after each step of a program that reports its state. In virtual time, the lab
- * knows the state of all nodes at every moment, so it can check more than {@link RaftRules} alone.
+ * Checks Raft's rules for a program that reports its state. In each step, a node handles one
+ * message or timer. In virtual time, the lab knows the state of all nodes after every step, so it
+ * can check more than {@link RaftRules} alone.
  *
  * <p>Some rules hold only for programs that follow the course in {@code docs/course}. For example,
  * some assume the course's timeouts. These rules are checked only if a chapter is given.
@@ -170,8 +171,8 @@ final class StepRules {
         if (begins && state.role().equals("leader")) {
             leadsSinceMillis[node.number] = nowMillis;
             int votes = rules.votes(node.name, state.term());
-            // Skip a leader that reports no vote for itself: its program may not report votes,
-            // or it is the course's fixed leader, which is never elected.
+            // Skip a leader that reports no vote for itself: either the program reports no votes,
+            // or the node is the course's fixed leader, which is never elected.
             if (node.name.equals(state.vote()) && votes <= nodes.size() / 2) {
                 rules.broken(
                         "election (§5.2)",

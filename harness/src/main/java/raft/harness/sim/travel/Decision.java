@@ -10,7 +10,8 @@ import raft.harness.faults.ActiveFault;
  * @param timeNanos time on the virtual clock
  * @param byHand true if the user requested this, false if it belongs to the original run that the
  *     shell command 'load' opened
- * @param words the shell command that repeats it, or "" for the original run and for workloads
+ * @param words the shell command that repeats this input; "" if the input comes from the original
+ *     run or from a workload
  */
 public record Decision(long afterEvent, long timeNanos, boolean byHand, String words, Act act) {
     public sealed interface Act {

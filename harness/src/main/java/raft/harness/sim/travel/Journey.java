@@ -68,7 +68,7 @@ public record Journey(
 
     /**
      * Replays the journey up to the saved position, and at least until a second after the last
-     * decision. A broken rule ends the replay early.
+     * decision. The replay ends early if a node breaks one of Raft's rules.
      *
      * @param trace receives each event when it happens
      */

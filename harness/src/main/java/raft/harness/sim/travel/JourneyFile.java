@@ -88,7 +88,7 @@ public final class JourneyFile {
     }
 
     /**
-     * Writes a journey and replaces an existing file.
+     * Writes a journey. If the file exists, it is replaced.
      *
      * @throws IOException if it cannot be written
      */

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A whole simulated run, recorded as everything that was requested from its cluster, and when.
+ * A recording of a whole simulated run. It lists every request to the cluster, with its time.
  *
  * <p>Each such request, for example a client operation or a fault, is a {@link Decision}. Repeating
  * the decisions repeats the run, event by event.

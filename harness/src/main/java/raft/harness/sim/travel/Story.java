@@ -315,7 +315,7 @@ public final class Story {
                 .orElse(null);
     }
 
-    /** Returns when the last message between two nodes arrived before an event, or -1. */
+    /** Returns when {@code to} last heard from {@code from} before the given event, or -1. */
     private long lastMessage(Moment before, String from, String to) {
         for (long number = before.number() - 1; number > 0; number--) {
             Moment moment = travel.moment(number);

@@ -64,8 +64,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
                     "state");
 
     /**
-     * Receives decisions, completions and changes in the nodes. When the cluster goes back in time,
-     * the listener receives them again from the start.
+     * Receives decisions, their results ({@link Completion}s) and changes of the nodes' state. When
+     * the cluster goes back in time, the listener receives them again from the start.
      */
     public interface Listener {
         /** Ignores everything. */
@@ -119,21 +119,23 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     private static final long WAYPOINT_LAG_MAX_EVENTS = 16_000;
 
     /**
-     * A second copy of the simulation ("world"), stopped at an earlier event. To go back, it is
-     * faster to replay from there than from the start. Another thread may still be running the copy
-     * up to that event.
+     * A second simulation, stopped at an earlier event. To go back, it is faster to replay from
+     * there than from the start. Another thread may still be running it up to that event.
      *
-     * @param event the last event that has happened in that copy. The copy has not yet made the
-     *     decisions that follow this event
+     * @param event the last event that has happened in {@code world}. The decisions that follow
+     *     this event have not been made there yet
      */
     private record Waypoint(long event, CompletableFuture<Steppable> world) {}
 
     private @Nullable Waypoint waypoint;
 
-    /** Everything that the listener received, in order. Going back removes the later items. */
+    /**
+     * What the listener received, and the skipped decisions, in order. Going back removes the later
+     * items.
+     */
     private final List<Told> told = new ArrayList<>();
 
-    /** Something that the listener received, and the number of events before it. */
+    /** An item of {@link Travel#told}, and the number of events before it. */
     private sealed interface Told {
         /**
          * @param diverged value of {@link Travel#diverged} from then on
@@ -371,7 +373,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         return changes;
     }
 
-    /** Returns a field of a node as text; "none" if it has no value. */
+    /** Returns a field of a node as text. */
     public static String value(NodeView view, String field) {
         return switch (field) {
             case "role" -> view.role().isEmpty() ? "none" : view.role();
@@ -587,7 +589,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     /**
      * Goes back to the moment after an event, before the decisions that followed it.
      *
-     * <p>A simulated world cannot be copied. So a second world replays the run, from the start or
+     * <p>A simulation cannot be copied. So a second simulation replays the run, from the start or
      * from the waypoint. The replay records no {@link Moment}s, because they are already known.
      * This saves most of the work.
      */
@@ -654,8 +656,8 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     }
 
     /**
-     * Keeps a second copy of the world a few thousand events behind this one, to make the next step
-     * back fast. Another thread runs the copy up to that point.
+     * Keeps a second simulation a few thousand events behind this one, to make the next step back
+     * fast. Another thread runs it up to that point.
      */
     private void keepWaypoint() {
         long target = world.eventCount() - WAYPOINT_EVENTS;

@@ -191,8 +191,8 @@ final class Ballots {
         Shadow.Copy memory = candidate.shadow.memory;
         SimNode.Life life = candidate.life;
         // A snapshot may have replaced the log before the request was sent. The request
-        // then describes the old log. That is safe: the old log lacks committed entries, so the
-        // request cannot win the election.
+        // then describes the old log. That is safe: the old log lacks some committed entries, so
+        // the candidate cannot win with this request.
         boolean replaced = memory.base > 0 && memory.lastIndex() == memory.base;
         // A node that is not a candidate any more may have received entries since its request.
         if (life != null

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *     null if the event survives a restart
  * @param payload data that depends on the kind
  * @param from number of the sending node, or -1
- * @param cause number of the event that scheduled this one; events are numbered from 1 as they
- *     happen. 0 if no event scheduled this one
+ * @param cause the event that scheduled this one, as its position in the order of execution (from
+ *     1); 0 if there is none
  */
 record Happening(
         long timeNanos,

@@ -169,8 +169,8 @@ final class LoneClient {
                 world.watch.broken(
                         "answers",
                         String.format(
-                                "%s answers %s with %s, which is wrong because no other client"
-                                        + " uses these keys",
+                                "%s answers %s with %s, which is wrong (no other client"
+                                        + " uses these keys)",
                                 node.id, request, answer));
             }
         }

@@ -4,9 +4,9 @@ package raft.harness.sim.world;
  * Ends infinite loops in nodes with a planted bug.
  *
  * <p>{@link raft.harness.sim.NodeCode} inserts a call of {@link #tick} at every backward jump in
- * the code of such a node. The counter is not synchronized: each loaded copy of the node's code has
- * its own copy of this class, and normally only one thread runs that code. During time travel, a
- * second thread may run it too. Then the counter may be reset too often, which does no harm.
+ * the code of such a node. The counter is not synchronized, because each class loader for the
+ * node's code has its own counter, and normally only one thread uses it. Time travel may add a
+ * second thread, but an extra reset does no harm.
  */
 public final class LoopGuard {
     /**

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Lets a user who steps through a simulated run see the pending events and the state of the nodes,
- * and delay or repeat events.
+ * Supports stepping through a simulated run. Shows the pending events and the state of the nodes,
+ * and delays or repeats events.
  */
 final class Meddling {
     private final SimCluster world;

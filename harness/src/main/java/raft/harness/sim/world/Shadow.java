@@ -250,7 +250,7 @@ final class Shadow {
     /**
      * Returns whether this node counts towards the majority that a committed entry needs. It counts
      * if the entry is on its disk. It also counts if disk damage destroyed the entry: such a node
-     * has no vote until it is repaired, so it cannot help to elect a leader that lacks the entry.
+     * may not vote until it is repaired, so it cannot help to elect a leader that lacks the entry.
      */
     boolean vouchesFor(Entry entry) {
         return durable.termAt(entry.index()) == entry.term()
@@ -263,8 +263,9 @@ final class Shadow {
     }
 
     /**
-     * Where this member's log ended when it lost its disk; null if it has not lost its disk, or was
-     * removed since. The other nodes reject the votes and acknowledgements of such a member.
+     * Where this member's log ended when it lost its disk; null if it has not lost its disk or is
+     * no longer a member. The other nodes reject the votes and acknowledgements of a member that
+     * lost its disk.
      */
     @Nullable LogEnd diskLostAt;
 
@@ -298,7 +299,7 @@ final class Shadow {
     /** The highest index that the node acknowledged in that term. */
     private long acknowledgedIndex;
 
-    /** When the node last asked another one to take over its leadership. */
+    /** When this node last asked another node to take over as leader. */
     long askedToTakeOverNanos;
 
     /** The role that the node last reported. */

@@ -181,7 +181,7 @@ final class SimAdministration {
                         name + " is not a voter; the voters are " + committed.voters());
             }
             if (node.claimed) {
-                return outcome(Status.SKIPPED, "another fault changes the membership of " + name);
+                return outcome(Status.SKIPPED, "another fault is adding or removing " + name);
             }
             List<String> staying =
                     committed.voters().stream()
@@ -209,8 +209,8 @@ final class SimAdministration {
     }
 
     /**
-     * Removes a voter and empties its disk. Healing adds it as a new member. Sometimes the node
-     * loses its disk before it is removed.
+     * Removes a voter and empties its disk. Healing adds the node again as a new member. Sometimes
+     * the node loses its disk before it is removed.
      */
     private @Nullable FaultOutcome replace(SimFaults.Change change, String name, Begun start) {
         FaultOutcome gone = shrink(change, name, start);
@@ -303,8 +303,8 @@ final class SimAdministration {
 
     /**
      * Returns whether the leader's newest configuration contains the node, or there is no leader.
-     * The committed configuration is not enough: a new leader may not know yet that the change that
-     * added the node is committed.
+     * The committed configuration is not enough: a new leader may not know yet that the node's
+     * addition is committed.
      */
     private boolean isNamedByTheLeader(SimNode node) {
         SimNode leader = leader();

@@ -105,7 +105,7 @@ public final class SimCluster implements Steppable {
     public SimCluster(SimOptions options) {
         this.options = options;
         this.names = IntStream.rangeClosed(1, options.nodeCount()).mapToObj(i -> "n" + i).toList();
-        // One more machine stays unused until a fault plan adds a node.
+        // One extra node stays unused until a fault adds it to the cluster.
         int total = options.nodeCount() + options.upkeep().spareCount() + 1;
         this.founders =
                 new Configuration(
@@ -404,7 +404,7 @@ public final class SimCluster implements Steppable {
         return memberFor(names.get((names.indexOf(name) + steps) % names.size()));
     }
 
-    /** Returns the machine with this name, or null. */
+    /** Returns the node with this name, or null. */
     @Nullable SimNode machineNamed(String name) {
         return nodesByName.get(name);
     }
@@ -417,7 +417,7 @@ public final class SimCluster implements Steppable {
         return node;
     }
 
-    /** Returns whether all random disturbances are over, so only injected faults remain. */
+    /** Returns whether random disturbances, such as lost messages and slow syncs, have ended. */
     boolean quiet() {
         return quiet;
     }
@@ -460,7 +460,7 @@ public final class SimCluster implements Steppable {
         }
         if (quiet) {
             if (faults.passage(from.number, receiver.number, message, draw).lateNanos() < 0) {
-                record(from, receiver, message, -1); // A fault that the user injected dropped it.
+                record(from, receiver, message, -1); // An injected fault dropped the message.
                 return;
             }
             long delay = Keyed.between(draw, model.minNanos(), 4 * model.minNanos());
@@ -693,7 +693,7 @@ public final class SimCluster implements Steppable {
      * Replaces the disk of a member with an empty one, unless too few intact logs would be left.
      * The operators then remove the member.
      *
-     * <p>The disk is also kept in two cases that our node cannot handle:
+     * <p>This method also does nothing in two cases that our node cannot handle:
      *
      * <ul>
      *   <li>Some node is down or does not know the newest configuration yet. That node might not
@@ -876,7 +876,7 @@ public final class SimCluster implements Steppable {
         // A leader that still thinks its disk is full may hand over its leadership.
         if (!waitFor(
                 RECOVERY_TIMEOUTS * timeout, () -> nodes.stream().noneMatch(SimNode::isFull))) {
-            liveness("a node still says that its disk is full", RECOVERY_TIMEOUTS);
+            liveness("a node did not stop reporting a full disk", RECOVERY_TIMEOUTS);
             return;
         }
         if (!waitFor(RECOVERY_TIMEOUTS * timeout, this::isConverged)) {
@@ -994,7 +994,7 @@ public final class SimCluster implements Steppable {
         return voters.contains(node) ? node : voters.get(node.number % voters.size());
     }
 
-    /** The configuration for which {@link #members} is cached. Every request needs that list. */
+    /** The configuration whose voters are cached in {@link #members}. */
     private @Nullable Configuration membersOf;
 
     private List<SimNode> members = List.of();

@@ -25,8 +25,8 @@ import java.util.TreeSet;
  * knows which part of it would survive a power loss.
  *
  * <p>An fsync without metadata takes virtual time. The caller gets a {@link #syncMark} when the
- * fsync begins, and calls {@link #completeSync} when it ends. If the power is lost in between, only
- * a part of the unsynced data may survive.
+ * fsync begins, and calls {@link #completeSync} when it ends. If the power fails in between, any
+ * part of the unsynced data may be lost.
  *
  * <p>An fsync with metadata or of the directory is complete at once. A power loss may undo the
  * creation, renaming or deletion of any file since the last fsync of the directory.
@@ -171,7 +171,7 @@ final class SimDisk implements Disk {
         directoryChanges.add(new Rename(before));
     }
 
-    /** Undoes all unsynced changes of names except the first {@code keptCount}. */
+    /** Undoes all unsynced directory changes except the first {@code keptCount}. */
     private void undoNames(int keptCount) {
         for (int i = directoryChanges.size() - 1; i >= keptCount; i--) {
             undo(directoryChanges.get(i));
@@ -180,8 +180,8 @@ final class SimDisk implements Disk {
     }
 
     /**
-     * Undoes a random part of the unsynced changes of names. They may reach the disk in any order,
-     * except that changes of the same name stay in order.
+     * Undoes a random subset of the unsynced directory changes. They may reach the disk in any
+     * order, except that changes to one file name stay in order.
      */
     private void undoAnyNames(long key) {
         Set<String> settled = new TreeSet<>();
@@ -408,8 +408,8 @@ final class SimDisk implements Disk {
     }
 
     /**
-     * Undoes the newest write, but keeps either its first few sectors or a random selection of
-     * them. Returns whether the write is now torn: some sectors are written and others are not.
+     * Undoes a write, but keeps some of its sectors: the first few, or a random selection. Returns
+     * whether the write is now torn: some sectors are written and others are not.
      */
     private static boolean tear(Write write, long key) {
         byte[] after =

@@ -35,8 +35,8 @@ final class SimFaults {
     private static final long WRITE_TIMEOUT_NANOS = 200_000_000;
 
     /**
-     * Some power losses wait until the node starts a new segment of its log, but only if segments
-     * are at most this large. Larger ones rarely fill up within {@link #SEGMENT_TIMEOUT_NANOS}.
+     * A power loss may wait for a new log segment only if segments are at most this large. Larger
+     * segments rarely fill up within {@link #SEGMENT_TIMEOUT_NANOS}.
      */
     private static final int SMALL_SEGMENT_BYTES = 16 << 10;
 
@@ -263,7 +263,7 @@ final class SimFaults {
             case FaultAction.FullDisk(List<String> names) -> {
                 for (SimNode node : named(names)) {
                     node.disk.fullCount++;
-                    evidence.add(node.id + "'s disk is full: files cannot be created or grow");
+                    evidence.add(node.id + "'s disk is full: no file can be created or extended");
                 }
             }
             case FaultAction.SlowDisk(List<String> names, int syncMillis) -> {
@@ -535,13 +535,13 @@ final class SimFaults {
         Status status = Status.SKIPPED;
         for (SimNode node : named(names)) {
             if (!node.isUp()) {
-                evidence.add(node.id + " is down already, so its log is not damaged");
+                evidence.add(node.id + " is down already, so its log was left alone");
                 continue;
             }
             String seen = damageLog(node, () -> damaged(node, damage));
             evidence.add(
                     seen == null
-                            ? node.id + "'s log is not damaged: " + DamagedLogs.TOO_MANY
+                            ? node.id + "'s log was left alone: " + DamagedLogs.TOO_MANY
                             : seen);
             status = seen == null ? status : Status.INSTALLED;
         }
@@ -644,8 +644,8 @@ final class SimFaults {
             } else {
                 evidence.add(
                         node.id
-                                + "'s sync failed and its unsynced data is lost; it "
-                                + (node.isUp() ? "runs" : "stopped"));
+                                + "'s sync failed and its unsynced data is lost; the node "
+                                + (node.isUp() ? "kept running" : "stopped"));
             }
         }
         return status;

@@ -77,10 +77,12 @@ final class SimNode {
 
     private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000;
 
-    /** How many syncs {@link Survival} checks after a recovery that may have repaired the log. */
+    /** If recovery may have changed the log, this many syncs each run a {@link Survival} check. */
     private static final int DOUBTFUL_SYNCS = 6;
 
-    /** How many segment deletions {@link Survival} checks after a segment was replaced. */
+    /**
+     * After a segment was replaced, this many segment deletions each run a {@link Survival} check.
+     */
     private static final int DOUBTFUL_DROPS = 4;
 
     final int number;
@@ -112,8 +114,8 @@ final class SimNode {
     long extraSyncNanos;
 
     /**
-     * The percentage of unsynced bytes that will survive a power loss planned for the next write;
-     * -1 if none is planned.
+     * If not -1, the power fails during the next write, and this percentage of the unsynced bytes
+     * survives.
      */
     int powerLostKeepingPercent = -1;
 
@@ -123,8 +125,8 @@ final class SimNode {
     private SimDisk.@Nullable Loss loss;
 
     /**
-     * Whether a power loss may have destroyed the newest mark of the log. Without the mark, the
-     * node cannot tell damage to its last entries from an unfinished write.
+     * Whether the log's mark may be outdated because of a power loss. The node then cannot tell
+     * damage to its last entries from an unfinished write.
      */
     boolean markMayBeLate;
 
@@ -150,7 +152,7 @@ final class SimNode {
     private long awakeSinceNanos;
     private int bootCount;
 
-    /** Events planned before the process started have lower sequence numbers. */
+    /** The simulation's next event sequence number at the moment when the process started. */
     private long bootSequence;
 
     private long turnCount;
@@ -160,7 +162,7 @@ final class SimNode {
     private boolean unused;
     private boolean spare;
 
-    /** Messages with lower sequence numbers were sent before this node's disk was replaced. */
+    /** The simulation's next event sequence number at the moment when the disk was replaced. */
     private long wipedSequence;
 
     /**
@@ -588,7 +590,7 @@ final class SimNode {
         return life != null && shadow.lostUpTo == null && !hasLostDisk();
     }
 
-    /** Returns whether recovery may have had to repair the log. */
+    /** Returns whether recovery may have changed the log's files. */
     private boolean isMended(Recovered recovered) {
         return torn || (recovered.snapshot() != null && recovered.entries().isEmpty());
     }
@@ -1018,7 +1020,7 @@ final class SimNode {
         if (permille > 0) {
             long draw = Keyed.key(world.options.seed(), Purpose.HICCUP, number, 0, ++turnCount);
             if (Keyed.permille(draw, permille)) {
-                // Most pauses are short, and a few are as long as the settings allow.
+                // Most hiccups are short, and a few are as long as the settings allow.
                 long most = world.options.process().hiccupMaxNanos();
                 long bound = Keyed.below(Keyed.part(draw, 1), 20) == 0 ? most : most / 20;
                 current.busyUntilNanos =

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 
 /**
  * The connections of one process to the other nodes. The node's own {@link Peers} decides whom it
- * connects to and whose messages count. Only the sockets are simulated: two processes are connected
- * as long as both run.
+ * connects to and whose messages it accepts. Only the sockets are simulated: two processes are
+ * connected as long as both run.
  */
 final class SimPeers {
     private static final int PORT = 7000;
@@ -37,7 +37,7 @@ final class SimPeers {
 
     /**
      * Whether each node's promises (votes and acknowledgements) count. A node that has lost its
-     * disk is not trusted. Computed only for a new connection or new members, not for every
+     * disk is not trusted. Updated when a node connects or the membership changes, not for every
      * message.
      */
     private final boolean[] trusted;
@@ -109,7 +109,7 @@ final class SimPeers {
         peers.send(to, message);
     }
 
-    /** Returns whether a message from another node counts. The first message opens a connection. */
+    /** Returns whether this node accepts the message. The first message opens a connection. */
     boolean accepts(SimPeers sender, Message message) {
         int number = sender.owner.number;
         Hello theirs = sender.introduction;
@@ -118,7 +118,7 @@ final class SimPeers {
                 return false;
             }
             if (!sender.isRunning()) {
-                // The message was on its way when its sender ended. No connection remains.
+                // The sender stopped while the message was in flight, so the connection closes.
                 peers.left(sender.owner.id);
                 return isTrusted(theirs) || message.isOfLeader();
             }

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 final class Watch {
     /**
      * Number of election timeouts after which a leader must have noticed that it lost its quorum.
-     * CheckQuorum needs two; the rest allows for long stops of the process.
+     * CheckQuorum needs two; the rest allows for long pauses of the process.
      */
     private static final int LONELY_LEADER_TIMEOUTS = 7;
 
@@ -319,7 +319,7 @@ final class Watch {
                 () ->
                         "truncates its log after index "
                                 + lastIndex
-                                + ", but acknowledged index "
+                                + ", although it acknowledged index "
                                 + acknowledged
                                 + " in its current term "
                                 + log.term);
@@ -596,11 +596,11 @@ final class Watch {
         // A crash would lose a term or vote that is only in memory.
         if (raft.term() != memory.term
                 || !(vote == null ? memory.votedFor == null : vote.equals(memory.votedFor))) {
-            broken("durability", node.id + " keeps a term or vote that it never wrote");
+            broken("durability", node.id + " has a term or vote that it never wrote to disk");
         }
         if (raft.lastIndex() != memory.lastIndex()
                 || raft.lastTerm() != memory.termAt(memory.lastIndex())) {
-            broken("durability", node.id + " keeps entries that it never wrote");
+            broken("durability", node.id + " has entries that it never wrote to disk");
         }
         long durable = raft.durableIndex();
         if (node.shadow.durable.termAt(durable) != memory.termAt(durable)
@@ -656,7 +656,8 @@ final class Watch {
                                 + " has "
                                 + peer.inflightCount()
                                 + " messages with entries in flight to "
-                                + peer.id());
+                                + peer.id()
+                                + ", more than the limit");
             }
             if (peer.inflightCount() > 1) {
                 world.census.reached(Sometimes.ENTRIES_IN_FLIGHT_AT_ONCE);
@@ -788,7 +789,7 @@ final class Watch {
         }
     }
 
-    /** Returns whether a majority of the leader's voters has the entry on disk. */
+    /** Returns whether a majority of the leader's voters has made the entry durable. */
     private boolean isDurableOnMajority(SimNode leader, Entry entry) {
         // A step can commit an entry and then append a membership change. The old voters still
         // count for that commit.

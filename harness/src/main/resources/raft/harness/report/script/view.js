@@ -29,7 +29,7 @@ function failureView({ from, to }) {
   return [begin - margin, to + margin];
 }
 
-/* Shows the failure, and selects the operation that is impossible. */
+/* Shows the failure, and selects the last of the operations that contradict each other. */
 function showFailure() {
   setView(...failing);
   setMoment(failures[0].to);
@@ -38,7 +38,7 @@ function showFailure() {
 
 function setView(from, to, source) {
   const span = Math.min(Math.max(to - from, 20), runEnd - runStart);
-  // A little room after the end, because many runs end with their failure.
+  // Leave some room after the end of the run, because many runs end with their failure.
   const room = span < runEnd - runStart ? span * 0.06 : 0;
   from = Math.max(runStart, Math.min(from, runEnd + room - span));
   view.from = from;

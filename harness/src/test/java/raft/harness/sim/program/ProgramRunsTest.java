@@ -81,8 +81,8 @@ class ProgramRunsTest {
         ProgramRuns runs = wrong("random.Random(seed)", "random.Random()");
 
         assertThat(runs.difference(runs.scenario(1, 3, 1_000, "register")))
-                // The message may name any node, because a node can happen to pick the same random
-                // number in both runs.
+                // Any node may be the first to differ, because n1 can happen to pick the same
+                // random number in both runs.
                 .containsPattern("n\\d answered line \\d+ differently the second time: a clock");
     }
 

@@ -115,7 +115,7 @@ final class TravelTest {
      */
     @Test
     void goingBackEndsWhereAFreshRunDoes() {
-        // To go back faster, Travel keeps a second simulation. Only a long run tests that.
+        // The run is long, so that Travel uses its second simulation, which speeds up going back.
         Recorded recorded = Recorded.of(Scenario.ofSeed(3, 30_000), NodeCode.right());
         Witness goer = new Witness();
         Travel travel =
@@ -138,7 +138,7 @@ final class TravelTest {
         assertThat(goer.heard).isEqualTo(other.heard);
     }
 
-    /** After a user's change, the event numbers no longer match those of the recorded run. */
+    /** Going back must also work after a user's change has shifted the event numbers. */
     @Test
     void goingBackKeepsWhatWasChangedByHand() {
         Recorded recorded = Recorded.of(Scenario.ofSeed(3, 10_000), NodeCode.right());
@@ -287,7 +287,7 @@ final class TravelTest {
                 .startsWith("n2 moved to term 2, which it learned from n");
     }
 
-    /** Returns the first line of the story of a field's last change. */
+    /** Returns the first line of the {@link Story} that explains why a field last changed. */
     private static String why(Travel travel, String node, String field) {
         Moment changed = Objects.requireNonNull(travel.lastChange(node, field));
         return Story.of(travel, changed, 1).getFirst().words();
