@@ -141,7 +141,12 @@ public final class StreamChecker {
             LiveChecker live = walk(width);
             verdict = live.finish();
             if (verdict instanceof Verdict.Violation violation) {
-                return new Verdict.Violation(operationCount, explained(live, violation));
+                try {
+                    return new Verdict.Violation(operationCount, explained(live, violation));
+                } catch (Meter.Spent | OutOfMemoryError e) {
+                    // The violation is proven. Only a better explanation is missing.
+                    return new Verdict.Violation(operationCount, violation.explanation());
+                }
             }
             if (verdict instanceof Verdict.Valid || meter.spent() || live.settled()) {
                 break;
@@ -245,8 +250,6 @@ public final class StreamChecker {
             source.feed(collected, this::watch);
         } catch (Enough e) {
             // The remaining events cannot matter.
-        } catch (Meter.Spent e) {
-            return found.explanation();
         }
         if (collected.overflown) {
             Verdict.Explanation few = contradiction(live);

@@ -96,6 +96,35 @@ class StreamCheckerTest {
                 .isInstanceOf(Verdict.Violation.class);
     }
 
+    @Test
+    void aViolationCountsEvenIfTheBudgetEndsDuringItsExplanation() throws IOException {
+        // The small budget cannot hold the events, so the explanation needs a further reading.
+        var budget = new Budget(Duration.ofSeconds(60), 8 << 20);
+        List<HistoryEvent> events =
+                HistoryGenerator.generate(new HistoryGenerator.Shape(1, 20_000, 3, 1, 0, 0, 0.9))
+                        .events();
+        // The first reading counts the operations, and the second finds the violation.
+        for (int allowed = 2; allowed <= 4; allowed++) {
+            int[] left = {allowed};
+            StreamChecker.Source source =
+                    (sink, watch) -> {
+                        if (left[0]-- == 0) {
+                            throw new Meter.Spent();
+                        }
+                        feed(events, sink);
+                    };
+            assertThat(
+                            StreamChecker.check(
+                                            source,
+                                            header -> Models.CAS_REGISTER,
+                                            budget,
+                                            Checker.Progress.NONE)
+                                    .verdict())
+                    .as("%d readings", allowed)
+                    .isInstanceOf(Verdict.Violation.class);
+        }
+    }
+
     private static Verdict streamed(List<HistoryEvent> events, Model model) throws IOException {
         return StreamChecker.check(source(events), header -> model, BUDGET, Checker.Progress.NONE)
                 .verdict();
