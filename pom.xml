@@ -32,7 +32,7 @@
     <!-- Address of the project's repository, without .git. A release must set it. -->
     <release.home/>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- The same sources give the same jars, so images are rebuilt only when code changed. -->
+    <!-- A fixed timestamp makes the jars reproducible, so images are rebuilt only when code changes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <errorprone.version>2.53.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
@@ -61,7 +61,7 @@
     <test.excludedGroups>containers,browser,terminal,nightly</test.excludedGroups>
     <!-- Number of test classes that run at the same time. They share one JVM, so code is loaded and JIT-compiled only once. -->
     <test.threads>4</test.threads>
-    <!-- Most test JVMs live for about a minute. Without the optimising compiler they need a third less time. -->
+    <!-- Most test JVMs live for about a minute. Without the optimising JIT compiler they need a third less time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <test.jvm>-XX:+UseSerialGC -Xmn256m -XX:ReservedCodeCacheSize=200m --enable-native-access=ALL-UNNAMED</test.jvm>
     <skipITs>false</skipITs>
@@ -170,7 +170,7 @@
           <configuration>
             <forkCount>3</forkCount>
             <trimStackTrace>false</trimStackTrace>
-            <!-- These tests start many short-lived JVMs. The optimising compiler would use half of their processor time. -->
+            <!-- These tests start many short-lived JVMs. The optimising JIT compiler would use half of their processor time. -->
             <argLine>-XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
             <environmentVariables>
               <RAFT_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</RAFT_JAVA_OPTIONS>

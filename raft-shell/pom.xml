@@ -155,13 +155,13 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Container tests have real-time timeouts. So tests that keep the processor or the disk busy run afterwards. -->
+      <!-- Container tests have real-time timeouts. So tests that would disturb them run afterwards, in the execution "apart". -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables><raft.home>${project.basedir}/..</raft.home></systemPropertyVariables>
-          <!-- In this order, the last tests are short, so the parallel test JVMs end at about the same time. -->
+          <!-- This order puts short tests last, so the parallel test JVMs end at about the same time. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>
         <executions>

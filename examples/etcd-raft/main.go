@@ -201,7 +201,7 @@ func (n *node) receive(m message) {
 	}
 }
 
-// work lets time pass, then does what the library asks for, in this order: save, send, apply.
+// work calls Tick if a tick is due, then does what the library asks for, in this order: save, send, apply.
 func (n *node) work(now int64) {
 	if now >= n.nextTick {
 		n.raft.Tick()

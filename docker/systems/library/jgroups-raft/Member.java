@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** One member of a jgroups-raft cluster. Reads and writes are entries of its log. */
+/** One member of a jgroups-raft cluster. Every read and write goes through the log. */
 final class Member implements Store, StateMachine {
     /**
      * The usual JGroups protocol stack for TCP. It notices a missing member after 2 seconds instead

@@ -13,7 +13,7 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
 import org.junit.jupiter.api.Test;
 
-/** Checks the dependencies between packages, and that the simulated code is deterministic. */
+/** Checks the dependencies between packages, and that raft.core and raft.kv are deterministic. */
 final class ArchitectureTest {
     private static final JavaClasses NODE =
             new ClassFileImporter()

@@ -2,11 +2,11 @@ package raft.base;
 
 /** Why the server did not run a request. Clients receive the numeric codes, so never reuse one. */
 public enum Refusal {
-    /** A reason that this version does not know. Like every refusal, it means "not applied". */
+    /** Any other reason, or an unknown code. Like every refusal, it means "not applied". */
     OTHER(0),
     /** Only the leader can do this. The reply may name the leader. */
     NOT_LEADER(1),
-    /** Too many requests are waiting; try again later. */
+    /** The node cannot take the request now; try again later. */
     BUSY(2),
     /** The request violates the protocol. */
     INVALID(3),
@@ -26,7 +26,7 @@ public enum Refusal {
     CHANGE_IN_PROGRESS(10),
     /** The cluster has no such member. */
     NO_SUCH_MEMBER(11),
-    /** The cluster's current state does not allow it; the message says why. */
+    /** The cluster's current state does not allow the request; the message says why. */
     NOT_POSSIBLE_NOW(12),
     /** The store or its disks are full. Reads and deletes still work; deleting makes room. */
     NO_SPACE(13);

@@ -66,7 +66,7 @@ public final class ClientCodec {
         return switch (outcome) {
             case 0 -> new ServerHello.Accepted(version, in.id(), in.id());
             case 1 -> new ServerHello.Refused(version, in.message());
-            default -> throw in.invalid("The handshake has the unknown outcome " + outcome + ".");
+            default -> throw in.invalid("The handshake has the invalid outcome " + outcome + ".");
         };
     }
 
@@ -94,8 +94,8 @@ public final class ClientCodec {
 
     /**
      * Encodes a request's code, flags, session and fields, without the frame's length and the
-     * request id. The log entry holds the same bytes, so the state machine reads exactly what the
-     * client sent.
+     * request id. A write's log entry holds these bytes, so the state machine reads exactly what
+     * the client sent.
      */
     public static Bytes encodeCommand(Request request) {
         return Output.bytes(out -> CommandCodec.write(out, request));
@@ -154,7 +154,7 @@ public final class ClientCodec {
     }
 
     /**
-     * Encodes only a result, without the rest of the reply. Sessions store results in this form.
+     * Encodes only a result, without the rest of the reply. Snapshots store results in this form.
      */
     public static Bytes encodeResult(Result result) {
         return Output.bytes(out -> ResultCodec.write(out, result));
@@ -186,7 +186,7 @@ public final class ClientCodec {
                     case OK -> takeOk(in);
                     case REFUSED -> takeRefused(in);
                     case UNKNOWN -> new Reply.Unknown(in.message());
-                    default -> throw in.invalid("A reply has the unknown status " + status + ".");
+                    default -> throw in.invalid("A reply has the invalid status " + status + ".");
                 };
         in.end("reply");
         return new Answer(id, reply);

@@ -46,8 +46,8 @@ import javax.net.ssl.TrustManagerFactory;
  */
 public final class Credentials {
     /**
-     * An additional DNS name in the certificates of nodes, never in those of clients. It lets a
-     * node connect to others that do not know it as a member yet.
+     * An additional DNS name in the certificates of nodes, never in those of clients. With this
+     * name, a node may connect to peers that do not yet know that it is a member.
      */
     public static final String ANY_NODE = "raft-node";
 
@@ -98,7 +98,7 @@ public final class Credentials {
             throws IOException {
         List<X509Certificate> chain = certificates(certificate);
         try {
-            // This store stays in memory. PKCS12 would spend time on protecting it with a password.
+            // Use JKS: PKCS12 would waste time encrypting a key that never leaves memory.
             KeyStore mine = KeyStore.getInstance("JKS");
             mine.load(null, null);
             mine.setKeyEntry("own", key(key), NO_PASSWORD, chain.toArray(Certificate[]::new));

@@ -1,25 +1,25 @@
 package raft.client;
 
 /**
- * Limits of the client protocol; sizes are in bytes. Version 1 of the protocol fixes these limits,
- * so client and server may rely on them.
+ * Limits of the client protocol; sizes are in bytes. They never change within version 1 of the
+ * protocol, so client and server may rely on them.
  */
 public final class Limits {
     /** Maximum size of a key; the minimum is 1. */
     public static final int KEY_BYTES_MAX = 1024;
 
-    /** Maximum size of a value; it may be empty. */
+    /** Maximum size of a value; the minimum is 0. */
     public static final int VALUE_BYTES_MAX = 1 << 20;
 
     /**
-     * Maximum value of a frame's length field. It is large enough for a cas request, which carries
-     * two values and a key. There is some spare room, so that a slightly too large value gets a
-     * refusal instead of a closed connection.
+     * Maximum size of a frame, as given in its length field. It is large enough for a cas request,
+     * which carries two values and a key. There is some spare room, so that a slightly too large
+     * value gets a refusal instead of a closed connection.
      */
     public static final int FRAME_BYTES_MAX = 2 * VALUE_BYTES_MAX + 4096;
 
     /**
-     * Maximum size of the first frame of either side. It is small because the other side has not
+     * Maximum size of the first frame in each direction. It is small because the sender has not
      * identified itself yet.
      */
     public static final int HELLO_BYTES_MAX = 1024;
@@ -34,8 +34,8 @@ public final class Limits {
     public static final int LIST_KEYS_MAX = 1000;
 
     /**
-     * Maximum number of answers that a session stores. A write is refused if it is this many or
-     * more sequence numbers ahead of the client's oldest unanswered write.
+     * Limits the answers that a session stores. A write is refused if its sequence number is at
+     * least this far ahead of the client's oldest unanswered write.
      */
     public static final int SESSION_ANSWERS_MAX = 1024;
 

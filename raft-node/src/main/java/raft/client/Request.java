@@ -9,9 +9,9 @@ import raft.base.Refusal;
  * A client's request. It concerns the store (a {@link Read}, a {@link Write}, or a write wrapped in
  * {@link InSession}), a session ({@link Session}) or the cluster ({@link Admin}).
  *
- * <p>A key holds one type: a value, a list, a counter, a set, a queue or a lock. The first write
- * decides the type, until {@link Delete} (or {@link Release}, for a lock) removes the key. A write
- * for another type is refused as {@link Refusal#WRONG_TYPE}.
+ * <p>A key holds a plain value, a list, a counter, a set, a queue or a lock. Its type is fixed
+ * until {@link Delete} (or {@link Release}, for a lock) removes the key. A write that needs another
+ * type is refused as {@link Refusal#WRONG_TYPE}.
  *
  * <p>Constructors throw IllegalArgumentException for sizes outside {@link Limits}, so every request
  * that was constructed can be sent.
@@ -145,7 +145,8 @@ public sealed interface Request {
     /**
      * Adds to a counter, which starts at 0. Answers {@link Result.Number}: the new total.
      *
-     * @param delta refused as {@link Refusal#TOO_LARGE} if the total would overflow 64 bits
+     * @param delta the amount to add; refused as {@link Refusal#TOO_LARGE} if the total would
+     *     overflow 64 bits
      */
     record Increment(Bytes key, long delta) implements Write {
         public Increment {
@@ -303,8 +304,8 @@ public sealed interface Request {
         record TakeSnapshot() implements Admin {}
 
         /**
-         * Starts an election now, without a pre-vote. Any voter except the leader accepts this
-         * request. Answers {@link Result.Done}.
+         * Starts an election now, without a pre-vote. Send this request to a voter other than the
+         * leader. Answers {@link Result.Done}.
          */
         record StartElection() implements Admin {}
 

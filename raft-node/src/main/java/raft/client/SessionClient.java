@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A client of the whole cluster that retries until it has an answer or its time is up. It follows
+ * A client for the whole cluster. It retries until it has an answer or its time is up. It follows
  * leader hints, tries other nodes and reconnects. Writes go through a session, so each runs at most
  * once even if it is sent several times (thesis §6.3). The client sends a request again after two
  * seconds without an answer, unless that is unsafe. It is unsafe for administrative requests, and
@@ -90,8 +90,8 @@ public final class SessionClient implements AutoCloseable {
             if (!(registered instanceof Reply.Ok)) {
                 return registered;
             }
-            // The second 'sequence' is the lowest number that this client still waits for. So the
-            // store does not run an earlier write that arrives after this one.
+            // The request also says that this client no longer waits for lower sequence numbers. So
+            // the store does not run an earlier write that arrives after this one.
             long sequence = ++lastSequence;
             attempts.request = new Request.InSession(session, sequence, sequence, write);
             Reply reply = attempts.untilCertain(true);
@@ -167,7 +167,7 @@ public final class SessionClient implements AutoCloseable {
         private final long deadlineNanos;
         private Request request;
 
-        /** Whether an earlier attempt had no clear answer, so the request may run now or later. */
+        /** Whether an attempt had no clear answer. The request may have run, or may still run. */
         private boolean mayHaveArrived;
 
         private Reply last = new Reply.Refused(Refusal.OTHER, null, "No node was asked.");

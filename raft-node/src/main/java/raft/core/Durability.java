@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Knows which writes are on the disk, and holds back messages until what they promise is durable.
+ * Knows which writes are on the disk, and holds back messages that depend on unfinished writes.
  *
  * <p>Votes, vote requests and acknowledgements are promises. They are sent only once the promise
  * would survive a crash (§5.1, thesis §3.8). Each batch of writes gets a sequence number, called a
@@ -90,9 +90,9 @@ final class Durability {
     /**
      * Notes that everything up to {@code ticket} is durable.
      *
-     * <p>A batch makes durable all entries that the log held when the batch was issued, except
-     * those that were truncated since. A truncated entry does not count even if it was appended
-     * again, because the queued truncation will still remove this batch's copy from the disk.
+     * <p>The entries that the log held when this ticket was issued are now durable, except those
+     * that were truncated since. A queued truncation will remove those from the disk. If such an
+     * entry was appended again, it becomes durable only with that later write.
      */
     void persisted(long ticket, long nowNanos) {
         silentSinceNanos = nowNanos;

@@ -82,8 +82,8 @@ final class Following {
             }
             durability.writeEntries(missing);
         }
-        // Entries after those of this message were not compared with the leader's log and may
-        // differ. Do not acknowledge or commit them.
+        // This log may extend past the message's last entry. Those later entries may differ from
+        // the leader's, so do not acknowledge or commit them.
         long verifiedIndex = prevIndex + append.entries().size();
         state.acknowledge(from, verifiedIndex);
         state.commitUpTo(Math.min(append.leaderCommit(), verifiedIndex));

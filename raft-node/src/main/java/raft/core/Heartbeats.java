@@ -14,7 +14,7 @@ final class Heartbeats {
         this.config = state.config;
     }
 
-    /** Sends a heartbeat to every follower. Waiting reads that have no round yet join this one. */
+    /** Sends a heartbeat to every follower. All new reads will wait for this round. */
     void startHeartbeatRound(Role.Leader leader) {
         leader.round++;
         leader.nextHeartbeatNanos = state.nowNanos() + config.heartbeatNanos();
@@ -40,8 +40,8 @@ final class Heartbeats {
     }
 
     /**
-     * Returns the newest heartbeat round that a majority has answered. The leader itself counts for
-     * every round.
+     * Returns the newest heartbeat round that a majority has answered. A leader that is a voter
+     * counts as having answered every round.
      */
     long confirmedRound(Role.Leader leader) {
         return state.reachedByMajority(leader, leader.round, Progress::ackedRound);

@@ -111,7 +111,7 @@ final class Invariants {
         require(
                 raft.lastTerm() <= raft.term(),
                 raft,
-                "no entry of a later term (§5.1): last entry has term %s, current term is %s",
+                "no entry may have a later term (§5.1): last entry's term %s, current term %s",
                 raft.lastTerm(),
                 raft.term());
         boolean leads = raft.role() == Effect.RoleName.LEADER;
@@ -172,9 +172,9 @@ final class Invariants {
     }
 
     /**
-     * Checks that a leader sends a member only entries that were appended after the member joined.
-     * An older configuration may list a voter that has since lost its disk. That node has forgotten
-     * its votes, so it might vote twice in one term.
+     * Checks that a leader sends a member no entries from before the member joined; the member gets
+     * a snapshot instead. Such entries could make the member use an old configuration. A voter in
+     * that configuration may have lost its disk since then, and so might vote twice in one term.
      */
     static void sent(NodeId peer, Progress progress, int entryCount) {
         if (entryCount > 0 && progress.nextIndex() <= progress.addedIndex()) {
@@ -192,8 +192,8 @@ final class Invariants {
     /**
      * Checks a read that a leader is about to serve (thesis §6.4). The leader must have committed
      * an entry of its term. The heartbeat round that confirms the leadership must have begun after
-     * the read arrived. The leader must have applied everything that the leader knew to be
-     * committed when the read arrived.
+     * the read arrived. The leader must have applied all entries up to the commit index that it had
+     * when the read arrived.
      */
     static void served(State state, Role.Leader leader, Role.PendingRead read) {
         if (state.commitIndex() < leader.termStartIndex
@@ -202,27 +202,27 @@ final class Invariants {
             throw new IllegalStateException(
                     "read rule (thesis §6.4): "
                             + read
-                            + " is served with commit "
+                            + " is served with commit index "
                             + state.commitIndex()
-                            + ", applied "
+                            + " and applied index "
                             + state.appliedIndex()
-                            + " and a term that began at index "
+                            + "; the term began at index "
                             + leader.termStartIndex);
         }
     }
 
     /**
-     * Checks a read that a leader serves by its lease instead of a heartbeat round (thesis §6.4.1).
+     * Checks a read that a leader serves under its lease, with no heartbeat round (thesis §6.4.1).
      */
     static void servedByLease(State state, Role.Leader leader) {
         if (state.commitIndex() < leader.termStartIndex
                 || state.appliedIndex() < state.commitIndex()) {
             throw new IllegalStateException(
-                    "read rule (thesis §6.4.1): a read is served under a lease with commit "
+                    "read rule (thesis §6.4.1): a read is served under a lease with commit index "
                             + state.commitIndex()
-                            + ", applied "
+                            + " and applied index "
                             + state.appliedIndex()
-                            + " and a term that began at index "
+                            + "; the term began at index "
                             + leader.termStartIndex);
         }
     }

@@ -7,13 +7,13 @@ import java.util.List;
 /**
  * Recovery after a majority of the voters is lost for good. An operator runs it on a stopped node.
  *
- * <p>Raft's guarantees do not hold here. Entries that only the lost nodes had are lost, and all
+ * <p>Raft's guarantees do not hold here. Entries that this node does not have are lost, and all
  * entries in this node's log count as committed, even if they never were.
  *
- * <p>The node becomes the only voter. For this, its log gets an entry of kind {@link
- * Entry.Kind#RECOVERY} at the end, in a new term in which the node has voted for itself. Nodes that
- * are added later learn from this entry what happened. This class does not stop the lost nodes from
- * rejoining with their old data. To keep them out, give the cluster a new id.
+ * <p>The node becomes the only voter. It starts a new term, votes for itself and appends an entry
+ * of kind {@link Entry.Kind#RECOVERY} to its log. Nodes that are added later learn from this entry
+ * what happened. This class does not stop the lost nodes from rejoining with their old data. To
+ * keep them out, give the cluster a new id.
  */
 public final class LostQuorum {
     private LostQuorum() {}

@@ -62,11 +62,11 @@ final class Membership {
     }
 
     /**
-     * Returns which rule a configuration entry breaks if it follows {@code before}, or null.
+     * Returns the rule that the change from {@code before} to {@code entry} breaks, or null.
      *
      * <p>Only one voter may be added or removed at a time, so that majorities before and after
-     * overlap. The recovery from a lost quorum may break this rule, because the operator guarantees
-     * that the other voters are gone for good.
+     * overlap. Recovery from a lost quorum is exempt, because the operator guarantees that the
+     * other voters are gone for good.
      */
     static @Nullable String brokenRule(Configuration before, Entry entry) {
         Configuration next;
@@ -75,7 +75,7 @@ final class Membership {
         } catch (IllegalArgumentException e) {
             return "members are readable (thesis §4.1): entry "
                     + entry.index()
-                    + ": "
+                    + " cannot be decoded: "
                     + e.getMessage();
         }
         long changedCount =
@@ -122,7 +122,7 @@ final class Membership {
         return it.next();
     }
 
-    /** Replaces all configurations up to {@code index} by that of a snapshot. */
+    /** Replaces all configurations up to {@code index} with a snapshot's configuration. */
     void restored(long index, Configuration configuration) {
         while (!placed.isEmpty() && placed.getFirst().index <= index) {
             placed.removeFirst();

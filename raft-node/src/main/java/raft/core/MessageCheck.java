@@ -120,7 +120,7 @@ final class MessageCheck {
                 return broken;
             }
             if (entry.index() != index + 1 || entry.term() < term || entry.term() > append.term()) {
-                return "a log is contiguous and its terms never fall (§5.3): index "
+                return "a log is contiguous and its terms never fall (§5.3): got index "
                         + entry.index()
                         + " of term "
                         + entry.term()
@@ -178,7 +178,7 @@ final class MessageCheck {
                 ? null
                 : "leader completeness (§5.4): this node was told that index "
                         + commitIndex
-                        + " is committed, but the log ends at "
+                        + " is committed, but its log ends at "
                         + log.lastIndex()
                         + ": were this node's data lost or replaced?";
     }
@@ -208,7 +208,7 @@ final class MessageCheck {
                         && piece.sizeBytes() >= 0
                         && leftBytes >= piece.data().sizeBytes();
         return !fits || piece.index() == 0
-                ? "pieces lie within their snapshot (§7): "
+                ? "pieces lie within their snapshot (§7): got "
                         + piece.data().sizeBytes()
                         + " bytes at offset "
                         + piece.offsetBytes()

@@ -124,9 +124,9 @@ final class Progress {
     /**
      * Returns whether this follower needs a snapshot instead of log entries.
      *
-     * <p>The leader never sends entries from before the follower joined. An old configuration among
-     * them may list a voter that has since lost its disk. That node has forgotten its votes, so it
-     * might vote twice in one term.
+     * <p>The leader never sends entries from before the follower joined. They could make the
+     * follower use an old configuration. A voter in that configuration may have lost its disk by
+     * now, and so might vote twice in one term.
      *
      * @param baseIndex last index that was compacted
      */

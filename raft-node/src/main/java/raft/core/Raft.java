@@ -31,11 +31,11 @@ import java.util.Map;
  *       transfer (thesis §3.10).
  * </ul>
  *
- * <p>A step first handles all its events, which may change the state and collect disk writes. Then,
- * once per step, a leader advances the commit index, sends entries and starts a heartbeat round for
- * waiting reads. After that the step emits the writes, sends the votes and acknowledgements whose
- * data is durable, applies committed entries and serves reads. So the events of one step share disk
- * writes (group commit) and AppendEntries messages.
+ * <p>A {@link #step} first handles all its events, which may change the state and collect disk
+ * writes. Then, once per step, a leader advances the commit index, sends entries and starts a
+ * heartbeat round for waiting reads. After that the step emits the writes, sends the votes and
+ * acknowledgements whose data is durable, applies committed entries and serves reads. So the events
+ * of one step share disk writes (group commit) and AppendEntries messages.
  *
  * <p>This class owns that order, the check of each message's term (§5.1) and the dispatch of
  * events. The other rules are in separate classes: {@link Transitions} and {@link Elections} (§5.2,
@@ -163,7 +163,7 @@ public final class Raft {
                             state.term(), null, "no quorum answered for two election timeouts");
                 } else if (diskIsStalled()) {
                     state.tally.count(Tally.Kind.STEP_DOWN_DISK_STALLED);
-                    handover.handOver(leader, "its disk was silent for an election timeout");
+                    handover.handOver(leader, "its disk stalled for an election timeout");
                 } else if (state.space.isBetterElsewhere(state, leader)) {
                     state.tally.count(Tally.Kind.STEP_DOWN_DISK_FULL);
                     handover.handOver(leader, "its disk is full, and others have space");
@@ -180,8 +180,8 @@ public final class Raft {
     }
 
     /**
-     * Starts a pre-vote if this node may stand for election. Every attempt checks this condition
-     * again, because a snapshot may have changed the members.
+     * Starts a pre-vote if this node may stand for election. That is checked again at every
+     * timeout, because a snapshot may have changed the members.
      */
     private void stand(String reason) {
         if (elections.mayStartElection()) {
@@ -193,8 +193,8 @@ public final class Raft {
 
     /**
      * Returns whether the disk has not answered for an election timeout. A leader with such a disk
-     * answers no client, but its heartbeats keep the others from electing a new leader. A single
-     * voter has no other node to hand over to, so it continues.
+     * may fail to answer clients, but its heartbeats keep the others from electing a new leader. A
+     * single voter has no other node to hand over to, so it continues.
      */
     private boolean diskIsStalled() {
         return state.membership.voters().size() > 1
@@ -294,8 +294,8 @@ public final class Raft {
     // ---- The end of a step ----
 
     /**
-     * Does a leader's work for all events of a step: commits, sends entries and starts a round for
-     * waiting reads.
+     * Does a leader's work for all events of a step: commits, sends entries and starts a heartbeat
+     * round for waiting reads.
      */
     private void lead(Role.Leader leader) {
         replication.advanceCommit(leader);

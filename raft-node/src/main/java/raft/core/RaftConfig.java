@@ -6,11 +6,11 @@ import java.util.List;
  * Settings of the algorithm.
  *
  * @param self this node
- * @param initial the members that the cluster began with, the same on each of these members; {@link
- *     Configuration#NONE} for a node that is added later. Ignored once the log or a snapshot holds
- *     a configuration
+ * @param initial the cluster's initial members. Must be the same on all of them. A node that is
+ *     added later has {@link Configuration#NONE}. Ignored once the log or a snapshot holds a
+ *     configuration
  * @param electionTimeoutNanos minimum time without a leader before an election starts; each wait is
- *     picked at random from [this, 2 × this)
+ *     random, between one and two times this value
  * @param heartbeatNanos time between a leader's heartbeats; at most a third of the election timeout
  * @param leaseDriftPercent maximum difference in clock speed that leases tolerate (thesis §6.4.1);
  *     {@link #NO_LEASE} turns leases off. Must be the same on all members

@@ -35,9 +35,9 @@ final class Reconfiguration {
         } else if (leader.transfer != null) {
             state.refuse(requestId, Refusal.CHANGE_IN_PROGRESS, "Leadership is being handed over.");
         } else if (state.commitIndex() < leader.termStartIndex) {
-            // Erratum to thesis §4.1: a leader may not know of a change that an earlier leader left
-            // uncommitted. If it made its own change now, majorities of the two new configurations
-            // might not overlap.
+            // Erratum to thesis §4.1: a leader might not know of a change that an earlier leader
+            // left uncommitted. If it made its own change now, majorities of the two new
+            // configurations might not overlap.
             state.refuse(
                     requestId,
                     Refusal.NOT_POSSIBLE_NOW,
@@ -140,7 +140,7 @@ final class Reconfiguration {
         state.refuse(
                 catchUp.requestId(),
                 Refusal.NOT_POSSIBLE_NOW,
-                catchUp.learner() + " did not catch up; it stays a learner.");
+                catchUp.learner() + " did not catch up, so it was not promoted.");
     }
 
     /** Gives up on a learner whose catch-up round takes too long. */

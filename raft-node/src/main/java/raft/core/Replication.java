@@ -58,7 +58,7 @@ final class Replication {
     /**
      * Commits up to the greatest index that a majority has on disk, but only if that entry is of
      * the current term (§5.4.2). Entries of earlier terms are committed along with a later one
-     * (Figure 8). The leader's own copy also counts only once it is on disk.
+     * (Figure 8). Even the leader's own copy does not count until it is on disk.
      */
     void advanceCommit(Role.Leader leader) {
         if (state.commitIndex() == log.lastIndex()) {
@@ -143,7 +143,7 @@ final class Replication {
         }
         progress.heard(state.nowNanos());
         if (!progress.isStaleRejection(rejected.prevLogIndex())) {
-            // Both sides skip whole terms (§5.3). The follower's hint is its last entry that may
+            // Backtrack by whole terms (§5.3). The follower's hint is its last entry that may
             // match. From there, the leader goes back past its own entries whose term is newer than
             // the hint's term.
             long hint = Math.min(rejected.hintIndex(), rejected.prevLogIndex() - 1);

@@ -11,11 +11,11 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * The role of a node (Figure 4), with the state that exists only while the node has this role.
- * {@link Transitions} changes the role.
+ * The role of a node (Figure 4 of the Raft paper), with the state that exists only while the node
+ * has this role. {@link Transitions} changes the role.
  */
 abstract sealed class Role {
-    /** Stored instead of computed from the class, because every step reads it several times. */
+    /** Stored in a field for speed: the node reads it several times per event. */
     private final RoleName name;
 
     private Role(RoleName name) {
@@ -75,15 +75,13 @@ abstract sealed class Role {
         long uncommittedBytes;
         long nextHeartbeatNanos;
 
-        /** Number of the newest heartbeat round. */
+        /** Number of the newest heartbeat round. A round sends one heartbeat to every follower. */
         long round;
 
         /** Heartbeat rounds that will extend the lease once a majority has answered them. */
         final ArrayDeque<Round> unconfirmedRounds = new ArrayDeque<>();
 
-        /**
-         * End of the leader's lease (thesis §6.4.1). Without a lease, this time has already passed.
-         */
+        /** End of the leader's lease (thesis §6.4.1). */
         long leaseEndNanos;
 
         /**
@@ -123,8 +121,8 @@ abstract sealed class Role {
     record PendingCommand(long term, long requestId) {}
 
     /**
-     * A read that waits for its heartbeat round to be confirmed and for the log to be applied far
-     * enough.
+     * A read that waits for its heartbeat round to be confirmed and for the log to be applied up to
+     * {@code readIndex}.
      *
      * @param from follower that will serve the read; null if this node will
      * @param requestId id of the client's request, or the token of the follower's {@link

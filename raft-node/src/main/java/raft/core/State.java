@@ -58,7 +58,7 @@ final class State {
         this.log = new RaftLog(recovered.baseIndex(), recovered.baseTerm(), recovered.entries());
         if (log.lastTerm() > hardState.term()) {
             throw new IllegalStateException(
-                    "no entry of a later term (§5.1): the recovered log ends in term "
+                    "no entry may have a later term (§5.1): the recovered log ends in term "
                             + log.lastTerm()
                             + ", but the saved term is "
                             + hardState.term());

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * u32 number of keys; for each key, in order:
  *     u8 kind, u16 key length, key, fields that depend on the kind
  * u32 number of sessions; for each session, least recently used first:
- *     u64 id, u64 log index of the last use, u64 lowest unconfirmed sequence number
+ *     u64 id, u64 log index of the last use, u64 "lowest open" (see PROTOCOL.md)
  *     u32 number of answers; for each answer:
  *         u64 sequence number
  *         either u8 0, u32 length, result as encoded for clients

@@ -48,7 +48,7 @@ public final class KeyValueStore {
     private long itemsBytes;
     private long duplicateCount;
 
-    /** The current state does not allow the write. Nothing was changed. */
+    /** The current state does not allow the request. Nothing was changed. */
     private static final class Rejection extends Exception {
         private static final long serialVersionUID = 1;
         final Refusal reason;
@@ -122,16 +122,16 @@ public final class KeyValueStore {
     }
 
     /**
-     * Returns a fingerprint of keys, their content and sessions; 0 if empty. Equal states have
-     * equal hashes, whatever their history, so nodes that applied the same index can be compared.
-     * Not cryptographic.
+     * Returns a hash of the sessions, the keys and their content; 0 for an empty store. Equal
+     * states have equal hashes, whatever their history, so nodes that applied the same index can be
+     * compared. Not cryptographic.
      */
     public long stateHash() {
         return itemsHash + sessions.hash();
     }
 
     /**
-     * Returns the approximate memory use of the state. It depends only on the state. The store
+     * Returns the approximate memory use of the state. Equal states give equal results. The store
      * itself enforces no memory limit, because nodes with different limits would diverge. Instead,
      * a leader whose store is too large refuses requests that would make the store larger ({@link
      * #isGrownBy}).
@@ -223,7 +223,8 @@ public final class KeyValueStore {
 
     /**
      * Replaces the whole state by that of another store, which must not be used afterwards. This
-     * call only swaps references, so the slow {@link #restore} can run on another thread first.
+     * call is fast. Another thread can fill the other store beforehand with the slow {@link
+     * #restore}.
      */
     public void takeOver(KeyValueStore restored) {
         items = restored.items;

@@ -112,7 +112,7 @@ final class Sessions {
     }
 
     /**
-     * Returns the stored answer to a write. If there is none, runs the write and stores its answer.
+     * Runs a write at most once, and stores its answer for duplicates of the request.
      *
      * @param write runs the write; called at most once
      */

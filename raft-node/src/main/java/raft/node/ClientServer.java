@@ -46,9 +46,9 @@ import javax.net.ssl.SSLException;
  * idle for the longest time is closed. If a client does not fetch its answers, the server stops
  * reading from it.
  *
- * <p>Large requests and answers that are partly transferred share a limited amount of memory. If
- * there is none left, a client waits for it, and clients that hold memory without making progress
- * are closed. Clients with only small requests and answers do not wait.
+ * <p>Partly transferred requests and answers share a limited amount of memory. If there is none
+ * left, a client waits for it, and clients that hold memory without making progress are closed.
+ * Clients with only small requests and answers do not wait.
  */
 final class ClientServer implements Closeable {
     static final int OUTSTANDING_PER_CONNECTION_MAX = 1024;
@@ -444,8 +444,8 @@ final class ClientServer implements Closeable {
     }
 
     /**
-     * Closes a connection whose TLS handshake failed; the client has received an alert. Logs at
-     * most one warning per second.
+     * Closes a connection after a TLS error, such as a failed handshake. Logs at most one warning
+     * per second.
      */
     private void refuseTls(Connection connection, SSLException why) {
         counters.clientRefusals.incrementAndGet();

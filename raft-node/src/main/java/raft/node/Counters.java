@@ -47,7 +47,7 @@ final class Counters {
     final AtomicLong repliesRefused = new AtomicLong();
     final AtomicLong repliesUnknown = new AtomicLong();
 
-    /** Duplicate writes that got the answer stored in the client's session. */
+    /** Duplicate writes that were answered from the client's session. */
     final AtomicLong sessionDuplicates = new AtomicLong();
 
     List<Count> snapshot() {

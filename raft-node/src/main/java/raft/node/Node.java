@@ -45,11 +45,11 @@ import java.util.concurrent.TimeoutException;
 /**
  * A running node. It recovers the log, opens the listeners, and starts and connects the threads.
  *
- * <p>The threads are the event loop ({@link EventLoop}), the writer of the log ({@link
- * StorageThread}) with its helpers ({@link MarkThread}, {@link SpareThread}), the snapshot thread
- * ({@link SnapshotThread}), two per link to a peer ({@link PeerLink}), one per connection from a
- * peer ({@link PeerServer}), one for all clients ({@link ClientServer}), and those of HTTP. They
- * communicate through mailboxes and share little else.
+ * <p>One thread runs the {@link EventLoop}. The {@link StorageThread} writes the Raft log, helped
+ * by the {@link MarkThread} and the {@link SpareThread}. The {@link SnapshotThread} handles
+ * snapshots. There are two threads per link to a peer ({@link PeerLink}), one per connection from a
+ * peer ({@link PeerServer}), one for all clients ({@link ClientServer}), and some for HTTP. The
+ * threads communicate through mailboxes and share little else.
  */
 public final class Node implements Closeable {
     private static final long STATUS_MILLIS_MAX = 1000;
@@ -71,10 +71,9 @@ public final class Node implements Closeable {
     private static final long SNAPSHOT_LOG_BYTES_MAX = 64 << 20;
 
     /**
-     * Each {@code HEAP_SHARE} is a divisor. Here, 4 means that the store may use 1/4 of the heap.
-     * This leaves room for a second store, which exists while a snapshot from the leader is loaded.
-     * It also leaves room for the log in memory, which may grow to four times the size that
-     * triggers a snapshot.
+     * A share of 4 means that the store may use 1/4 of the heap. The rest of the heap must hold a
+     * second store while the node loads a snapshot from the leader. It must also hold the Raft log,
+     * which may grow to four times the size that triggers a snapshot.
      */
     private static final int STORE_HEAP_SHARE = 4;
 
@@ -311,7 +310,7 @@ public final class Node implements Closeable {
     }
 
     /**
-     * Returns a part of the log.
+     * Returns a part of the Raft log.
      *
      * @param fromIndex index of the first entry. If the node no longer has it, the result starts
      *     with the first one it has
@@ -364,7 +363,7 @@ public final class Node implements Closeable {
         if (http != null) {
             http.stop();
         }
-        // Stop the mark thread before the storage thread, which closes the log.
+        // Stop the mark thread before the storage thread, which closes the Raft log.
         mark.close();
         Threads.join(markThread);
         storage.close(!graceful);
@@ -383,9 +382,9 @@ public final class Node implements Closeable {
     }
 
     /**
-     * Returns the cluster's first members, as this node's settings named them at its first start.
-     * They are stored, so that later changes of the settings do not matter. If the settings did not
-     * include this node, the result is empty, and the node waits to be added.
+     * Returns the cluster's initial members. At its first start, the node takes them from its
+     * settings and stores them, so later changes to the settings do not matter. If the settings did
+     * not include this node, the result is empty, and the node waits to be added.
      */
     private Configuration initialMembers() throws IOException {
         String text = data.text(MEMBERS);
@@ -525,7 +524,7 @@ public final class Node implements Closeable {
         return out;
     }
 
-    /** Connects the writer of the log to the other threads. */
+    /** Connects the {@link LogWriter} to the other threads. */
     private final class LogOutputs implements LogWriter.Outputs {
         @Override
         public void persisted(long ticket) {

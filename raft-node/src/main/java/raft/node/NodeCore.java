@@ -234,8 +234,8 @@ public final class NodeCore {
         }
         long now = clock.nanoTime();
         if (now >= raft.deadlineNanos()) {
-            // The timer comes last. After a pause, waiting messages from the leader can then
-            // reset the election timeout first.
+            // The timer comes last, so that after a pause the leader's queued messages can
+            // still reset the election timeout.
             events.add(new Event.Timer());
         }
         if (!events.isEmpty()) {
@@ -432,9 +432,9 @@ public final class NodeCore {
         observer.restored(snapshot);
         outputs.committed(snapshot.configuration());
         log.info(
-                "restored the state of index "
+                "restored the state at index "
                         + snapshot.index()
-                        + " from the leader's snapshot, "
+                        + " from the leader's snapshot of "
                         + snapshot.sizeBytes()
                         + " bytes");
     }

@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /**
- * The connection to one peer, for sending only. The peer sends over a connection of its own.
+ * Sends Raft messages to one peer. The peer sends its own Raft messages over another connection.
  *
  * <p>Messages may get lost, as Raft allows. The queue is limited, and messages that do not fit are
  * dropped and counted. Messages are also dropped while there is no connection, because Raft will

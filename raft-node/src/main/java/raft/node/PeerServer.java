@@ -50,8 +50,8 @@ final class PeerServer {
     private static final int SILENCE_MILLIS_MAX = 4 * PeerLink.SILENCE_MILLIS_MAX;
 
     /**
-     * If data arrives for this long without a ping, this node tells the peer that data is still
-     * arriving. The ping may be stuck behind a large frame.
+     * A peer's ping can be stuck behind a large frame. So if data arrives for this long without a
+     * ping, this node tells the peer that data is still arriving.
      */
     private static final long RECEIVING_NANOS = 2 * PeerLink.PING_MILLIS * 1_000_000L;
 
@@ -153,7 +153,7 @@ final class PeerServer {
             counters.peerRefusals.incrementAndGet();
             log.warn("closed the connection from " + address + ": " + Certificates.explain(e));
         } catch (IOException e) {
-            // Lost connections are normal, and the sender logs them.
+            // Lost connections are normal, and the peer logs them.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
@@ -219,7 +219,7 @@ final class PeerServer {
 
     /**
      * Ends the connection of a peer whose message broke a rule. Never waits: the connection's own
-     * thread tells the peer why and closes it.
+     * thread tells the peer why and closes the socket.
      */
     synchronized void disconnect(NodeId peer, String brokenRule) {
         SocketChannel connection = byPeer.get(peer);
@@ -281,8 +281,8 @@ final class PeerServer {
             }
             if (!batch.isEmpty()) {
                 // Call peers.objection for every batch, even one with only a leader's messages. The
-                // method also records the peer's directory, and its answer can change when the
-                // membership changes.
+                // method also records the peer's data directory, and its result depends on the
+                // current members.
                 String objection = peers.objection(theirs);
                 if (objection != null && promises) {
                     counters.peerRefusals.incrementAndGet();

@@ -38,7 +38,7 @@ public final class Peers<L extends Peers.Link> {
     private final TreeMap<NodeId, L> links = new TreeMap<>();
     private final TreeMap<NodeId, NodeConfig.Address> addresses = new TreeMap<>();
 
-    /** The hello of each node that is connected to this one. */
+    /** The hello (handshake message) of each node that is connected to this one. */
     private final TreeMap<NodeId, Hello> connected = new TreeMap<>();
 
     private Configuration latest = Configuration.NONE;
@@ -51,7 +51,7 @@ public final class Peers<L extends Peers.Link> {
         /** Queues or drops a message without waiting. */
         void send(Message message);
 
-        /** Opens a new connection, to introduce this node again. */
+        /** Opens a new connection, to send this node's hello again. */
         void reconnect();
 
         void stop();
@@ -63,7 +63,7 @@ public final class Peers<L extends Peers.Link> {
         /**
          * Creates and starts a link.
          *
-         * @param hello called for each new connection
+         * @param hello supplies the first message of each new connection
          */
         L connect(NodeId peer, NodeConfig.Address address, Supplier<Hello> hello);
     }

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 /**
  * Records every important change of the Raft state as JSON Lines: role, term, vote, commit,
  * truncation, snapshot and configuration. The line number {@code n} starts at 1 whenever the node
- * starts. The newest lines are kept in memory for {@code /trace}. If a trace file is configured,
- * all lines are written to it.
+ * starts. The newest lines are kept in memory for the HTTP endpoint {@code /trace}. If a trace file
+ * is configured, all lines are written to it.
  *
  * <pre>
  * {"n":7,"utc":1700000000123,"event":"role","node":"n1","term":3,"from":"candidate","to":"leader",

@@ -23,13 +23,13 @@ public record Frame(int type, ByteBuffer body) {
     public static final int HEADER_BYTES = 12;
 
     /**
-     * Maximum size of a body. An AppendEntries holds up to 1 MiB of entries, or a single entry of
-     * any size that a client may send.
+     * Maximum size of a body. An AppendEntries holds up to 1 MiB of entries, or a single entry,
+     * which may be as large as the largest request.
      */
     public static final int BODY_BYTES_MAX = 4 << 20;
 
     /**
-     * Maximum size of the first frame of a connection. It is small, so that an unknown sender
+     * Maximum body size of a connection's first frame. It is small, so that an unknown sender
      * cannot make this node allocate much memory.
      */
     public static final int HANDSHAKE_BYTES_MAX = 1024;

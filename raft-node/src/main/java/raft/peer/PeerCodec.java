@@ -20,8 +20,8 @@ import java.util.List;
  * <p>A message's fields are written in the order in which its record declares them. A long takes 8
  * bytes, and a boolean is one byte, 0 or 1. A text is a two-byte length followed by UTF-8. A list
  * of entries is a four-byte count, then for each entry its index, term, one byte for its kind, a
- * four-byte length and the payload. A body with bytes left over is refused. {@code raft.core}
- * checks a message against Raft's rules.
+ * four-byte length and the payload. A frame with extra bytes is refused. This class checks only the
+ * format; {@code raft.core} checks Raft's rules.
  */
 public final class PeerCodec {
     private static final int HELLO = 1;
@@ -180,7 +180,11 @@ public final class PeerCodec {
             Message message = decodeBody(frame.type(), in);
             if (in.hasRemaining()) {
                 throw new PeerProtocolException(
-                        in.remaining() + " bytes too many in a frame of type " + frame.type());
+                        "a frame of type "
+                                + frame.type()
+                                + " has "
+                                + in.remaining()
+                                + " extra bytes");
             }
             return message;
         } catch (BufferUnderflowException e) {
@@ -240,13 +244,14 @@ public final class PeerCodec {
                                 throw new PeerProtocolException(
                                         "a frame of type "
                                                 + frame.type()
-                                                + " where a handshake was expected");
+                                                + " arrived instead of a handshake");
                     };
             boolean mine =
                     !(handshake instanceof Hello hello)
                             || hello.version() == Handshake.PROTOCOL_VERSION;
             if (mine && in.hasRemaining()) {
-                throw new PeerProtocolException(in.remaining() + " bytes too many in a handshake");
+                throw new PeerProtocolException(
+                        "a handshake has " + in.remaining() + " extra bytes");
             }
             return handshake;
         } catch (BufferUnderflowException e) {
@@ -345,7 +350,7 @@ public final class PeerCodec {
     private static byte[] payload(ByteBuffer in) throws PeerProtocolException {
         int sizeBytes = in.getInt();
         if (sizeBytes < 0 || sizeBytes > in.remaining()) {
-            throw new PeerProtocolException("the content is longer than its frame");
+            throw new PeerProtocolException("a payload is longer than its frame");
         }
         byte[] payload = new byte[sizeBytes];
         in.get(payload);

@@ -25,8 +25,8 @@ import java.util.zip.CRC32C;
  * <p>The mark is written after each sync of the log, so it never claims too much. If the term or
  * the vote has changed, the mark is synced at once. Otherwise it stays in the page cache, because a
  * second sync for each write would halve the throughput. A background thread calls {@link #sync} up
- * to ten times a second. The mark may therefore be slightly behind after a power loss, but not
- * after a process crash.
+ * to ten times a second. A power loss can undo the updates since the last such call. A process
+ * crash cannot.
  *
  * <p>The file has two slots, which are written in turn. Each lies within one sector, so a torn
  * write leaves the other slot intact. The fields of a slot, with their byte offsets:
@@ -180,7 +180,7 @@ final class Mark implements Closeable {
         dirty = true;
     }
 
-    /** Makes the latest write durable. A second thread may call this. */
+    /** Makes the latest write durable. The background thread may call this too. */
     void sync() throws IOException {
         if (dirty) {
             dirty = false;

@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
- * The write-ahead log: hard state, entries and truncations in one append-only stream. So they keep
- * their order, and one fsync covers them all.
+ * The write-ahead log. It stores the hard state (term and vote), entries and truncations in one
+ * append-only stream, so they keep their order, and one fsync covers them all.
  *
  * <p>{@link #append} collects a batch, {@link #sync} makes it durable with one write and one fsync.
  * After a {@link DiskFailedException}, the owner must halt the process and must not retry. After a
@@ -50,8 +50,8 @@ public final class Wal implements Closeable {
     private static final String SPARE_SEGMENT = "spare-segment.tmp";
 
     /**
-     * Damaged files get this prefix. They are deleted when {@link #open} finds nothing damaged or
-     * missing.
+     * Damaged files get this prefix. A later {@link #open} deletes them once the log is intact
+     * again.
      */
     private static final String ASIDE = "damaged-";
 
@@ -59,10 +59,7 @@ public final class Wal implements Closeable {
     private static final int BUFFER_BYTES_KEPT = 4 << 20;
     private static final int ZEROS_BYTES = 256 << 10;
 
-    /**
-     * Free space that a spare segment must leave for small files, which have no reserve of their
-     * own.
-     */
+    /** Disk space that must stay free for small files after a spare segment is created. */
     private static final long OTHER_FILES_BYTES = 1 << 20;
 
     private final Disk disk;
@@ -125,8 +122,8 @@ public final class Wal implements Closeable {
      * @param segmentBytes size of new segments; a multiple of 8, at least 4096
      * @param salts generates a salt for each segment's checksums; salts must never repeat, even
      *     across restarts
-     * @throws CorruptLogException if the node must not start: the log is damaged, and the {@link
-     *     Mark}, which says how far the log was durable, is damaged or missing
+     * @throws CorruptLogException if the log or the snapshot is damaged, and no intact {@link Mark}
+     *     says how far the log was durable; the node must not start
      * @throws DiskFailedException if writing failed
      */
     public static Opened open(Disk disk, int segmentBytes, LongSupplier salts) throws IOException {

@@ -40,7 +40,7 @@ import java.util.zip.CRC32C;
  * <p>Each segment has a new random salt, which is part of every checksum. So a leftover record of
  * another segment is not valid here. Neither is a client's value that looks like a record.
  *
- * <p>A batch is the records that one fsync covers. Each record stores its position in its batch.
+ * <p>The records that one fsync covers form a batch. Each record stores its position in its batch.
  * Recovery needs this to tell an interrupted write from damage to durable data. Recovery also
  * assumes that a sector of only zeros was never written. So payloads are XORed with the salt: even
  * if a client writes only zeros, they are not stored as zeros.
@@ -74,7 +74,7 @@ public final class WalFormat {
     public record SegmentHeader(long firstSequence, long salt, long sizeBytes, Before before) {}
 
     /**
-     * A summary of the log at one position in the sequence of records, without its entries.
+     * A summary of all records before some position. It contains no entries.
      *
      * @param baseIndex the log starts after this index
      * @param lastIndex index of the last entry, or the base index if the log is empty
@@ -280,7 +280,7 @@ public final class WalFormat {
         return segment.getLong(offset + 24);
     }
 
-    /** Returns where the log ends after this record, which is an entry or a start. */
+    /** Returns the term and index in an entry record or a start record. */
     static LogEnd end(ByteBuffer segment, int offset) {
         return new LogEnd(segment.getLong(offset + 32), index(segment, offset));
     }

@@ -23,13 +23,13 @@ import java.util.List;
  * the same. Only the {@link Mark}, a file that says how far the log was durable, can reveal such
  * damage. If a crash cannot explain the unreadable record, durable bytes are damaged ({@link
  * #damage}). The records after the damage cannot be replayed. They are only searched for votes and
- * acknowledgements ({@link #promised}), because other nodes may rely on those.
+ * entries ({@link #promised}), because other nodes may rely on those.
  *
- * <p>A crash can also explain an unreadable record that valid records follow, if they belong to the
+ * <p>Even if valid records follow the unreadable one, a crash can explain it if they are in the
  * same batch. The records of a batch are written together, and their sectors reach the disk in any
  * order. So after a power loss, a record may be missing while a later one exists. Segments are
- * preallocated with zeros, so a sector that was never written contains only zeros. Flipped bits do
- * not look like that.
+ * preallocated with zeros, so a sector that was never written contains only zeros. Recovery uses
+ * this to tell a missing sector from a damaged one.
  */
 final class WalRecovery {
     private static final int SECTOR_BYTES = 512;
@@ -279,7 +279,7 @@ final class WalRecovery {
     }
 
     /**
-     * Returns what all usable segments hold, together with the snapshot given to {@link #tail}.
+     * Combines the usable segments with the snapshot. Pass the same snapshot as to {@link #tail}.
      *
      * @param known the newest term, vote and log end that this node may have promised
      */

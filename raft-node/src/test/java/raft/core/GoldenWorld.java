@@ -112,8 +112,8 @@ final class GoldenWorld {
 
     /**
      * nodes n1 n2 n3 [learner=n4] [append-bytes=1] [snapshot-bytes=200] [chunk=10] [lease=10]:
-     * starts a cluster. The three sizes in bytes set the {@link RaftConfig.Limits}. {@code lease}
-     * enables leases that tolerate this clock drift, in percent.
+     * starts a cluster. The options append-bytes, snapshot-bytes and chunk set the {@link
+     * RaftConfig.Limits}. {@code lease} enables leases that tolerate this clock drift, in percent.
      */
     private void nodes(List<String> args) {
         List<Configuration.Member> members = new ArrayList<>();
@@ -144,9 +144,9 @@ final class GoldenWorld {
 
     /**
      * start n1 [term=8] [log=1,1,2] [waiting]: starts a node from its disk. {@code log} first
-     * replaces the log with entries of these terms. {@code term} is the current term, and needs
-     * {@code log}. With {@code waiting}, the node knows no members until it is added to the
-     * cluster.
+     * replaces the log with entries of these terms. {@code term} sets the current term, but only if
+     * {@code log} is given too. With {@code waiting}, the node knows no members until it is added
+     * to the cluster.
      */
     private void start(List<String> args) {
         Peer peer = peers.computeIfAbsent(new NodeId(args.getFirst()), Peer::new);
@@ -242,8 +242,8 @@ final class GoldenWorld {
     }
 
     /**
-     * deliver [n1>n2] [Type]: delivers the waiting messages that match. Without arguments,
-     * continues until no message is left.
+     * deliver [n1>n2] [Type]: delivers the waiting messages from n1 to n2 that have this type.
+     * Without arguments, continues until no message is left.
      */
     private void deliver(List<String> args) {
         int delivered = 0;
@@ -296,7 +296,7 @@ final class GoldenWorld {
     private void sync(Peer peer) {
         Effect.Persist first = peer.unsynced.peekFirst();
         if (first == null) {
-            throw new IllegalStateException("nothing waits for the disk of " + peer.id);
+            throw new IllegalStateException(peer.id + " has no write to sync");
         }
         persisted(peer, first);
     }
@@ -477,7 +477,7 @@ final class GoldenWorld {
                 }
             }
             case Effect.Restore(Snapshot snapshot) ->
-                    out.add(node + "restores the snapshot of " + snapshot.index());
+                    out.add(node + "restores the snapshot at index " + snapshot.index());
             case Effect.DeleteSnapshot(long index) -> peer.files.remove(index);
             case Effect.Configured(long index, Configuration configuration) ->
                     out.add(node + "has members " + configuration + " from index " + index);
@@ -599,11 +599,11 @@ final class GoldenWorld {
                     entries.stream().map(GoldenWorld::show).collect(Collectors.joining(", "));
             case LogWrite.Truncate(long from) -> "truncation from " + from;
             case LogWrite.StartAfter(long index, long term, boolean keeps) ->
-                    "a new log start after "
+                    "that its log starts after "
                             + index
                             + "/"
                             + term
-                            + (keeps ? ", keeping what follows" : ", nothing follows");
+                            + (keeps ? " and keeps the later entries" : " and is empty");
         };
     }
 

@@ -160,7 +160,7 @@ final class MessageCheckTest {
         assertRefused(raft, "leaders only append", N2, append(4, 4, entry(5, 5)));
     }
 
-    /** A node that missed years of elections can return. */
+    /** A node that missed years of elections can rejoin the cluster. */
     @Test
     void aTermThatIsFarAheadButPossibleIsAdopted() {
         Raft raft = follower();

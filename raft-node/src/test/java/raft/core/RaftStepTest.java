@@ -339,8 +339,8 @@ final class RaftStepTest {
         }
 
         /**
-         * The first and the third write hold the same entry. The first does not make it durable,
-         * because the second write, still on its way to the disk, deletes it.
+         * The follower writes an entry, replaces it, and writes it again. The first write does not
+         * make the entry durable, because the pending second write will delete the entry.
          */
         @Test
         void entryThatIsReplacedAndRestoredIsDurableOnlyWithItsLastWrite() {

@@ -26,7 +26,10 @@ final class SnapshotTransferTest {
     private NodeId leader = new NodeId("none");
     private NodeId behind = leader;
 
-    /** Cuts off one follower until the leader has compacted entries that this follower needs. */
+    /**
+     * Cuts off one follower, then writes until the leader has compacted entries that this follower
+     * needs.
+     */
     @BeforeEach
     void leaveOneBehind() {
         leader = cluster.awaitSettledLeader();

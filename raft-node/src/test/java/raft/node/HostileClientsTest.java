@@ -88,7 +88,7 @@ final class HostileClientsTest {
         }
     }
 
-    /** 75 clients each send most of a 2 MiB request. The node buffers at most 12 MiB at a time. */
+    /** 75 clients each send most of a 2 MiB request. The node must not buffer all of them. */
     @Test
     void clientsThatStopInTheMiddleOfALargeRequestGiveWayToOthers() throws Exception {
         cluster = TestCluster.start(folder, 1);

@@ -130,8 +130,8 @@ final class MembershipTest {
 
     /**
      * While node A is down, node B is removed and added again with an empty disk. Then B becomes
-     * the leader. When A returns, it must follow B even though B's data directory is new. A does
-     * not know yet that B was added again.
+     * the leader. A voter normally rejects a member that lost its data, and A does not know yet
+     * that B was added again. When A returns, it must still follow B.
      */
     @Test
     void aNodeThatWasAwayFollowsALeaderThatWasReplacedMeanwhile() throws Exception {
@@ -168,8 +168,8 @@ final class MembershipTest {
     }
 
     /**
-     * While n4 waits to be added, a member is removed and added again with an empty disk. Nobody
-     * tells n4, so n4 must accept that member's new data directory.
+     * While n4 waits to be added, a member is removed and added again with an empty disk. n4 is not
+     * told, but it must not reject that member for having lost its data.
      */
     @Test
     void aNodeThatWaitsIsAddedByALeaderThatWasReplacedMeanwhile() throws Exception {

@@ -76,7 +76,7 @@ final class PeerIdentitiesTest {
     /**
      * While a follower is down, another node may get a new data directory, rejoin the cluster and
      * become the leader. The follower learns about that only from the leader's log, so it must
-     * answer the leader.
+     * answer the leader even though the leader's data directory has changed.
      */
     @Test
     void answersToALeaderMayGoToAnyDataDirectory() {

@@ -92,7 +92,7 @@ final class RecoverCommandTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("belongs to cluster lab, node n1, not to cluster lab2");
 
-        // After its data was deleted, it can be added like any new node.
+        // Without its old data, n1 can be added like any new node.
         wipe(folder.resolve("n1"));
         cluster.restart("n1");
         assertThat(cluster.call(new Admin.AddLearner("n1", cluster.address("n1"))))

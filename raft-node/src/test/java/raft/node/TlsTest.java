@@ -210,7 +210,10 @@ final class TlsTest {
         }
     }
 
-    /** Clients and nodes share one authority, so the peer port must also check the name. */
+    /**
+     * Clients and nodes share one certificate authority, so the peer port must also check the name
+     * in the certificate.
+     */
     @Test
     void aClientIsRefusedOnThePeerPort() throws Exception {
         cluster = TestCluster.start(folder, 1, id -> unchecked(id, id));

@@ -55,7 +55,7 @@ final class PeerFuzzTest {
         ByteBuffer longEntry = ByteBuffer.allocate(60).putInt(24, 1).putLong(28, 1);
         longEntry.putLong(36, 1).put(44, (byte) 1).putInt(45, Integer.MAX_VALUE);
         refusedWithoutAllocating(lie, "announces " + Integer.MAX_VALUE + " entries");
-        refusedWithoutAllocating(longEntry, "the content is longer than its frame");
+        refusedWithoutAllocating(longEntry, "a payload is longer than its frame");
     }
 
     private static void refusedWithoutAllocating(ByteBuffer body, String reason) {

@@ -54,10 +54,10 @@ final class BenchCommand implements Runnable {
     /** {@code ./raft dev bench harness}. */
     @Command(
             name = "harness",
-            header = "Measure how many operations per second the harness can drive",
+            header = "Measure how many operations per second the lab can send",
             mixinStandardHelpOptions = true,
             description =
-                    "Measure how many operations per second the harness can drive against a node"
+                    "Measure how many operations per second the lab can send to a node"
                             + " that answers immediately.",
             footer = {"Example: raft dev bench harness --quick"})
     static final class Harness implements Callable<Integer> {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Work on this lab",
         footer = {
-            "  verify  Run all tests (the ./raft script starts Maven)",
+            "  verify  Run this project's tests with Maven",
             "Example: raft dev bench node --quick"
         },
         subcommands = {BenchCommand.class})

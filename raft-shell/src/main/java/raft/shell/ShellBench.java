@@ -65,7 +65,7 @@ final class ShellBench extends Verb {
             names = "--repeat",
             paramLabel = "N",
             defaultValue = "20",
-            description = "how often each command is typed (default: 20)")
+            description = "how many times to run each command (default: 20)")
     int repeat;
 
     /** Remembers when the first output was written. */
@@ -103,7 +103,8 @@ final class ShellBench extends Verb {
         try (Session session = new Session(folder, line -> {})) {
             int up = typed(session, "up " + where + " --nodes 5", new FirstWord());
             if (up != 0) {
-                throw new UsageException("this kind of cluster does not start on this machine");
+                throw new UsageException(
+                        "the cluster did not start; check --cluster, or run './raft doctor'");
             }
             for (String command : COMMANDS) {
                 measure(session, command, table, figures);

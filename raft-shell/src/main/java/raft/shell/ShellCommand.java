@@ -86,7 +86,7 @@ final class ShellCommand extends Verb {
         return prompt();
     }
 
-    /** Reads standard input line by line, so that each command runs at once. */
+    /** Reads standard input line by line, so that a command runs as soon as it arrives. */
     private static final class Lines implements Iterable<String> {
         private final BufferedReader in =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -35,7 +35,7 @@ import java.util.List;
             "Press ? for help and q to leave.",
             "",
             "Examples:",
-            "  ./raft watch              the only cluster that is running in Docker",
+            "  ./raft watch              the cluster in Docker, if there is just one",
             "  ./raft watch latest       play the newest run, if it was simulated",
             "  ./raft watch 42           play the simulated run of seed 42"
         })

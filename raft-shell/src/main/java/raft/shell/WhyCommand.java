@@ -96,7 +96,9 @@ public final class WhyCommand implements Callable<Integer> {
     @Option(
             names = "--save",
             paramLabel = "PREFIX",
-            description = "write the operations to PREFIX.jsonl and the explanation to PREFIX.md")
+            description =
+                    "write the contradicting operations to PREFIX.jsonl and the explanation to"
+                            + " PREFIX.md")
     private @Nullable String save;
 
     @Mixin private Histories histories = new Histories();

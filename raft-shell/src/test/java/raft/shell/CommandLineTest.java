@@ -43,7 +43,8 @@ final class CommandLineTest {
                 "test --bug Q9 | unknown planted bug 'Q9'",
                 "test --bug L1 --image x | cannot use it with --image",
                 "test --tls --image x | --tls needs our own node in containers",
-                "test --tls --cluster sim | cannot use it with --system, --image or --cluster sim",
+                "test --tls --cluster sim | cannot use it with --system, --compose, --image or"
+                        + " --cluster sim",
                 "test --client x | need --compose FILE",
                 "test --compose x.yml | --compose needs --client PROGRAM",
                 "test --env A=1 --cluster sim | need containers",

@@ -49,7 +49,7 @@ final class CommandRun {
         }
     }
 
-    /** Starts {@code ./raft test --store FOLDER WORDS}. */
+    /** Starts {@code ./raft test --store FOLDER/runs WORDS}. */
     static CommandRun test(Path folder, List<String> environment, String... words)
             throws IOException {
         List<String> all =

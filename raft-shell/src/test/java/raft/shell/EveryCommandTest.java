@@ -115,7 +115,7 @@ final class EveryCommandTest {
     /** Commands that are not tested here, with the reason. */
     private static final Map<String, String> ELSEWHERE =
             Map.of(
-                    "output", "simulated nodes write no log file",
+                    "output", "simulated nodes print nothing",
                     "dev bench shell", "takes too long",
                     "doctor", "its status depends on the machine; see DoctorCommandTest",
                     "clean", "removes the leftovers of other tests",

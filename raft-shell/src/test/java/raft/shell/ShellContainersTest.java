@@ -109,7 +109,7 @@ final class ShellContainersTest {
 
         assertThat(typed(person, "heal"))
                 .contains("fault 1 healed")
-                .contains("dropped by the firewall on no");
+                .contains("firewall dropped IPv4 probes: none");
         await(person, "log", said -> said.contains("the logs agree"));
         assertThat(typed(person, "workload stop")).contains("register has stopped");
         assertThat(typed(person, "get y", "faults")).contains("ok  2").contains("no active faults");

@@ -53,8 +53,8 @@ final class Tmux implements AutoCloseable {
     /** Runs a {@code ./raft} command in the terminal, then prints "LEFT" and its exit status. */
     void start(int columns, Map<String, String> environment, String... words)
             throws IOException, InterruptedException {
-        // Ctrl-C reaches all processes in the terminal. The outer shell ignores it, to print the
-        // exit status of ./raft.
+        // Ctrl-C reaches all processes in the terminal. The sh that starts ./raft must survive it,
+        // to print the exit status.
         StringBuilder line = new StringBuilder("trap : INT; env RAFT_NO_BUILD=1");
         environment.forEach(
                 (name, value) -> line.append(" ").append(name).append("=").append(value));
@@ -110,7 +110,7 @@ final class Tmux implements AutoCloseable {
         tmux("resize-window", "-t", "raft", "-x", "" + columns, "-y", "" + rows);
     }
 
-    /** Returns the process id of the outer shell, which started {@code ./raft}. */
+    /** Returns the process id of the {@code sh} that started {@code ./raft}. */
     long pid() throws IOException, InterruptedException {
         return Long.parseLong(tmux("list-panes", "-t", "raft", "-F", "#{pane_pid}").strip());
     }

@@ -51,8 +51,8 @@ class Check {
                 new Options(true, 0, false, RegisterCheck.Ways.ALL, false, Searches.DEPTH);
 
         /**
-         * Returns all options that must come to the same verdict. None of them confirms violations,
-         * because that could hide an error in the register search.
+         * Returns combinations of options that must all give the same verdict. None of them
+         * confirms violations, because that could hide an error in the register search.
          */
         static List<Options> all() {
             return List.of(
@@ -83,8 +83,8 @@ class Check {
     }
 
     /**
-     * Which searches to run. With BOTH, the first answer counts. The tests also use each search
-     * alone.
+     * Whether to search breadth-first or depth-first. With BOTH, the first answer counts. The tests
+     * also use each search alone.
      */
     enum Searches {
         BREADTH,

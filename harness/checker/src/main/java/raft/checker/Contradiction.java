@@ -1,16 +1,16 @@
 package raft.checker;
 
 /**
- * Why some operations contradict each other. Each comment lists these operations in the order in
- * which {@link Outcome.Impossible#culprits} has them. -1 stands for a missing operation, such as
- * the write of the initial value.
+ * Why some operations contradict each other. Each constant's comment lists the operations in the
+ * order of {@link Outcome.Impossible#culprits}. -1 stands for a missing operation, such as the
+ * write of the initial value.
  */
 enum Contradiction {
     // ---- registers
 
     /** A read or cas found a value that no operation writes. */
     WAS_NEVER_WRITTEN,
-    /** A read or cas found a value whose writes all began after it had ended. */
+    /** A read or cas found a value, but ended before any write of that value began. */
     WAS_WRITTEN_ONLY_LATER,
     /**
      * A read or cas found an old value. The operations are that read or cas, the write of the value
@@ -30,9 +30,10 @@ enum Contradiction {
      */
     ENDED_TOO_EARLY,
     /**
-     * Two blocks a and b must each come before the other. A block is a write and the operations
-     * that depend on it; see {@link UniqueValues}. The operations are the first to end in a, the
-     * last to begin in b, the first to end in b, and the last to begin in a.
+     * Two blocks A and B must each come before the other. A block is a write and the operations
+     * that depend on it; see {@link UniqueValues}. Four operations show this: the one in A that
+     * ends first, the one in B that begins last, the one in B that ends first, and the one in A
+     * that begins last.
      */
     STAND_APART,
 
@@ -51,8 +52,8 @@ enum Contradiction {
     // ---- counters
 
     /**
-     * An operation returned a total (the counter's value) that no sum of the changes (such as
-     * increments) gives.
+     * An operation returned a total (the counter's value) that the changes to the counter cannot
+     * add up to.
      */
     IS_NO_SUM,
     /** An operation whose total lacks changes that had ended before the operation began. */
@@ -76,16 +77,16 @@ enum Contradiction {
      */
     OVERTOOK,
     /**
-     * A dequeue that found nothing, and the enqueues whose elements kept the queue from being empty
-     * during that dequeue.
+     * A dequeue found nothing, but the queue was never empty while it ran. The operations are that
+     * dequeue and the enqueues that prove this.
      */
     WAS_NOT_EMPTY,
 
     // ---- locks
 
     /**
-     * An acquire that succeeded while another process held the lock, that holder's acquire, and
-     * that holder's release (or -1).
+     * An acquire succeeded while another process held the lock. The operations are that acquire,
+     * the holder's acquire, and the holder's release (or -1).
      */
     WAS_HELD,
     /** A release by a process that did not hold the lock. */

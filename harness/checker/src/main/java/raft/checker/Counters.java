@@ -22,8 +22,8 @@ import java.util.PriorityQueue;
  * tells how many changes have taken effect. A linearization gives each of these changes a rank: 1,
  * 2, 3 and so on. A read that saw k changes lies between ranks k and k + 1. A change that returned
  * a total has a known rank. Real time limits the rank of any other change. If an operation saw k
- * changes and ended before the change began, the rank is above k. If such an operation began after
- * the change ended, the rank is at most k.
+ * changes and ended before the change began, the rank is above k. If an operation saw k changes and
+ * began after the change ended, the rank is at most k.
  *
  * <p>This is a scheduling problem. The ranks are time slots, and the changes are jobs of length one
  * with release times and deadlines. "Earliest deadline first" fills the slots whenever that is
@@ -216,14 +216,14 @@ final class Counters {
                 stage[i] = (int) (2 * ranks[i]);
             }
         }
-        // Check the order once more. If it is wrong, another order may still be right, so a search
+        // Verify the resulting order. If it is wrong, another order may still be right, so a search
         // must decide.
         return Stages.inOrder(part, stage) instanceof Fits fits ? fits : null;
     }
 
     /**
-     * Reports that no change can take this rank, although some operation saw that many changes. Of
-     * those operations, the one that ended first is blamed if it saw more changes than had begun.
+     * Reports that no change can take this rank, although some operations saw at least {@code rank}
+     * changes. Blames the first such operation to end, if it saw more changes than had begun.
      */
     private Outcome tooMany(long rank) {
         int first = NONE;

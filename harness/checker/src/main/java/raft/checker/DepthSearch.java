@@ -14,20 +14,21 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * Depth-first search for any model (Wing and Gong 1993, with the cache of Lowe 2017).
+ * Depth-first search that works with any model (Wing and Gong 1993, with the cache of Lowe 2017).
  *
- * <p>The search places one operation after another and backtracks if none can follow. An operation
- * can be next if all operations that ended before it began are already placed. The search never
- * visits a configuration twice. A configuration is a state and the set of placed operations.
+ * <p>The search builds an order by placing one operation after another at its end, and backtracks
+ * if none can follow. An operation can be next if all operations that ended before it began are
+ * already placed. The search never visits a configuration twice. A configuration is a state and the
+ * set of placed operations.
  *
  * <p>If many operations overlap, this search often finds an order at once, whereas {@link
  * GeneralSearch} must keep thousands of configurations. This search is slow if a wrong choice leads
  * to a dead end only many operations later.
  *
  * <p>Three rules, the same as in {@link GeneralSearch}, reduce the number of orders to try. A pure
- * operation (one that never changes the state) is placed as soon as it fits. Of two equal
- * operations, the one that began first is placed first, unless it ends later than the other. A
- * crashed operation (one with an unknown outcome) is placed only if it changes the state.
+ * operation (one that never changes the state) is placed as soon as the state allows it. Of two
+ * equal operations, the one that began first is placed first, unless it ends later than the other.
+ * A crashed operation (one with an unknown outcome) is placed only if it changes the state.
  *
  * <p>All operations, including crashed ones, are tried in the order of their invocations. Trying
  * crashed operations last would be much slower: the search would notice only late that it needs the
@@ -53,8 +54,8 @@ final class DepthSearch {
     private final boolean[] placed;
     private final Places places;
 
-    // Events of completed operations that are not placed yet, as a linked list. The entry of event
-    // i is i + 1, so that 0 can be the head.
+    // Events of completed operations that are not placed yet, as a linked list. Event i has
+    // the array index i + 1, so that 0 can be the head.
     private final int[] next;
     private final int[] before;
 
@@ -113,7 +114,7 @@ final class DepthSearch {
         link(nextCrashed, beforeCrashed, lastCrashed, end);
     }
 
-    /** The possible states after an operation that can lead to more than one. */
+    /** Two or more states that are all possible after an operation. */
     private record Several(Set<Object> states) {}
 
     /**
@@ -175,7 +176,7 @@ final class DepthSearch {
         return new Fits(order.toArray());
     }
 
-    /** Returns how many operations are open at an event of the part, including crashed ones. */
+    /** Returns how many operations are in progress at an event, including crashed ones. */
     private int openCount(int event) {
         int count = 0;
         for (int i = 0; i < placed.length && places.calls()[i] <= event; i++) {

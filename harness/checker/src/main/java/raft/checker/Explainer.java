@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Explains why a part of a history is impossible (not linearizable). For a short time, it tries the
- * reductions below to make the history smaller. Then it shows the smallest impossible sub-history
- * that it found.
+ * Explains why a part of a history is impossible (not linearizable). For a short time, this class
+ * tries the reductions below to make the history smaller. Then it shows the smallest impossible
+ * sub-history that it found.
  *
  * <p>Every reduction is sound: if the smaller history is impossible, so is the larger one. No
  * reduction changes an operation's answer, because users compare the explanation with the history.
@@ -38,13 +38,13 @@ import java.util.stream.Collectors;
  *       next write.
  *   <li>Register, if no cas was refused: a write or cas may also be dropped if its value was
  *       written again. The second write must begin after the first has ended. All operations that
- *       need the value must begin after the second write has ended. Other completed writes are
- *       never dropped.
+ *       need the value must begin after the second write has ended.
  *   <li>List or grow-only set, if no element is added twice: an addition may be dropped if no
  *       remaining read shows its element. This is sound because, in a valid order, no remaining
  *       read comes after that addition.
- *   <li>Queue: all operations on one element may be dropped together. Lock: a release may be
- *       dropped together with the acquires that it ends. The order of the others stays valid.
+ *   <li>Queue: all operations on one element may be dropped together. Lock: a process's release may
+ *       be dropped together with its acquires since its previous release. The order of the others
+ *       stays valid.
  * </ul>
  */
 final class Explainer {
@@ -126,8 +126,8 @@ final class Explainer {
      * that contradict each other are known, or if the general search finds the sub-history
      * impossible too.
      *
-     * @param sub the original outcome if it names the contradicting operations (culprits);
-     *     otherwise the general search's outcome for the sub-history
+     * @param sub the outcome given to {@link #explain} if it names the contradicting operations
+     *     (culprits); otherwise the general search's outcome for the sub-history
      */
     record Explained(Verdict.Explanation why, Outcome sub) {
         boolean confirmed() {
@@ -194,7 +194,7 @@ final class Explainer {
                 mistake(impossible, stuck, deadEnd)
                         + " "
                         + named(words)
-                        + " Earlier operations are not shown.",
+                        + " Other operations are not shown.",
                 listed(small),
                 involved(impossible, small, deadEnd),
                 deadEnd);
@@ -355,9 +355,9 @@ final class Explainer {
     }
 
     /**
-     * Returns a sub-history of the operations that contradict each other and of the operations that
-     * the reductions must keep with them. Returns null if no contradiction is known, or if the
-     * sub-history is not impossible.
+     * Returns a sub-history that contains the contradicting operations, plus the operations that
+     * they depend on. Returns null if no contradiction is known, or if the sub-history is not
+     * impossible.
      */
     private @Nullable Sub around(Impossible impossible, Sub sub) {
         BitSet in = new BitSet();
@@ -779,7 +779,7 @@ final class Explainer {
                     whole(where, c[0])
                             + ", but each change adds "
                             + change(where)
-                            + ", so that total is impossible.";
+                            + ", so this total is impossible.";
             case WENT_BACK ->
                     whole(where, c[1])
                             + ", but "
@@ -827,7 +827,7 @@ final class Explainer {
                     whole(where, c[0])
                             + ", but "
                             + whole(where, c[1])
-                            + " and had not released the lock.";
+                            + ". A holder's token must not change before its release.";
             case TOKEN_FELL ->
                     whole(where, c[0])
                             + ", but "
@@ -850,7 +850,7 @@ final class Explainer {
                     whole(where, c[0])
                             + ", but the value it expected, "
                             + wanted(where, c[0])
-                            + ", could only come from its own result.";
+                            + ", could only come from a cycle of cas operations.";
             case DO_NOT_EXTEND_EACH_OTHER ->
                     whole(where, c[1])
                             + ", but "
@@ -972,9 +972,9 @@ final class Explainer {
                         + its.process()
                         + " held the lock: its "
                         + its.f()
-                        + " "
+                        + " (event "
                         + its.index()
-                        + " had finished "
+                        + ") had finished "
                         + apartBy(where.completions()[holder], where.completions()[acquire])
                         + " before this acquire did";
         return release < 0

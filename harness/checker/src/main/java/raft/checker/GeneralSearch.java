@@ -22,8 +22,8 @@ import java.util.Set;
  * <p>The search processes the events in order and keeps a frontier: all configurations that are
  * possible after the events so far. A configuration is a state and the set of pending operations
  * that are already placed in the linearization. When an operation completes, every configuration
- * must place it. The search expands each configuration that has not done so yet: it tries to place
- * that operation, either at once or after other operations. If the frontier becomes empty, the
+ * must place it. If a configuration has not placed it yet, the search expands that configuration:
+ * it tries to place the operation, at once or after others. If the frontier becomes empty, the
  * history is not linearizable. The search keeps no past events, so it can also check a stream.
  *
  * <p>These reductions are sound for every model:
@@ -51,9 +51,9 @@ import java.util.Set;
  * write may have caused the refusal although nobody observed its value. If no pending operation
  * explains the refusal, the search tries to place the latest crashed operations. It also takes the
  * refusal on trust: it assumes that some crashed operation caused the refusal. This assumption
- * never rules out an order, so an empty frontier still proves a violation. Each configuration
- * remembers whether it needed trust. If a configuration reaches the end without trust, the history
- * is valid; see {@link #trusted}.
+ * never rules out an order, so it cannot cause a false violation. Each configuration remembers
+ * whether it needed trust. If a configuration reaches the end without trust, the history is valid;
+ * see {@link #trusted}.
  *
  * <p>If the parameter {@code width} is not 0, this is a beam search: it keeps about that many
  * configurations and drops the rest, and {@link #dropped} reports that. An order that the beam
@@ -93,7 +93,7 @@ final class GeneralSearch {
     private long[] slotReturn = new long[64];
     private boolean[] slotPure = new boolean[64];
     private boolean[] slotUsed = new boolean[64];
-    // Slots of the pending operations; the one that completes first comes first.
+    // The pending operations in order of completion, as indexes into the slot arrays.
     private int[] pending = new int[64];
     private int pendingCount;
     private int[] classSeen = new int[64];
@@ -110,8 +110,8 @@ final class GeneralSearch {
     }
 
     /**
-     * @param observedOnly whether to use crashed operations only if they are observed; requires a
-     *     register
+     * @param observedOnly whether to place a crashed operation only if its value is observed; the
+     *     model must be a register
      */
     GeneralSearch(Model model, Meter.Gauge gauge, int width, boolean traced, boolean observedOnly) {
         observed = observedOnly ? new Observed() : null;
@@ -182,7 +182,7 @@ final class GeneralSearch {
             explainRefusal(word, bit);
         }
         if (next.count() == 0) {
-            // If the budget ended during the last expansion, not everything was tried.
+            // If the budget ran out during the last expansion, not everything was tried.
             return gauge.step() ? Step.STUCK : Step.SPENT;
         }
         RowSet old = frontier;

@@ -25,7 +25,7 @@ import java.util.Map;
  *
  * <p>Each independent part of the history (for example, each key) has its own search for a valid
  * order of the operations. This is a beam search: it keeps only a limited number of configurations.
- * A configuration is a state and the operations that were placed in the order to reach that state.
+ * A configuration is a state and the set of open operations that have already taken effect.
  *
  * <p>For registers, the search places a crashed operation (one with an unknown outcome) in the
  * order only if another operation observes its value. That keeps crashed operations cheap; see
@@ -257,9 +257,9 @@ public final class LiveChecker {
         release();
         if (giveUp == null && tracks.values().stream().anyMatch(t -> t.search.trusted())) {
             giveUp =
-                    "no contradiction was found, but a refused cas could not be verified"
-                            + " because other operations have unknown outcomes; check the recorded"
-                            + " history afterwards";
+                    "no contradiction was found, but the search had to assume that an operation"
+                            + " with an unknown outcome made a cas fail; check the"
+                            + " recorded history afterwards";
         }
         return verdict();
     }
@@ -446,7 +446,7 @@ public final class LiveChecker {
         List<HistoryEvent> latest = new ArrayList<>(track.latest);
         return new Verdict.Explanation(
                 key(track)
-                        + "no order explains "
+                        + "no order of the operations explains the "
                         + end.f()
                         + " by process "
                         + end.process()

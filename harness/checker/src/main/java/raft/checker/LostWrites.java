@@ -36,8 +36,8 @@ final class LostWrites {
     private record Written(Value key, Value value) {}
 
     /**
-     * @param write the number of a write or cas in {@code part}
-     * @param read the number of a read that began after the write and returned an older value
+     * @param write the index of a write or cas among the operations of {@code part}
+     * @param read the index of a read that began after the write and returned an older value
      */
     static boolean isLost(List<HistoryEvent> events, Part part, int write, int read) {
         int acknowledged = part.completions()[write];

@@ -14,9 +14,8 @@ import java.util.Arrays;
  * valid order of a stretch of operations around each such place. If that fails, it tries a longer
  * stretch.
  *
- * <p>A stretch may be reordered on its own if the new order respects real time, starts with the
- * value before the stretch and ends with the value after it. Operations before and after the
- * stretch keep their places.
+ * <p>A stretch may be reordered on its own if the new order respects real time, and the register's
+ * values before and after the stretch stay the same. All other operations keep their places.
  *
  * <p>The search may also add a crashed operation (one with an unknown outcome) that is not in the
  * order yet. The crashed operation must have begun earlier than some operation x that is in or
@@ -35,7 +34,7 @@ final class Mending {
     private final int[] given;
     private final IntList order;
     private final boolean[] placed;
-    // Crashed operations that are not in the order, sorted by invocation.
+    // Crashed operations that are not in the given order, sorted by invocation.
     private final IntList spares = new IntList();
     private final int[] local;
     private int latestCall = -1;
@@ -158,7 +157,7 @@ final class Mending {
         return 0;
     }
 
-    /** Returns how many spares were invoked before an event. */
+    /** Returns how many of the {@link #spares} were invoked before event number {@code place}. */
     private int sparesBefore(int place) {
         int low = 0;
         int high = spares.length();

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Watches a {@link Budget} from inside the innermost loops. All threads of a check share one meter.
- * Each thread uses a {@link Gauge} of its own.
+ * Tracks how much of its {@link Budget} a check has used. All threads of a check share one meter.
+ * Each search uses a {@link Gauge} of its own.
  */
 final class Meter {
     private static final int STEPS_BETWEEN_LOOKS = 256;
@@ -51,7 +51,7 @@ final class Meter {
         this(budget, progress, System::nanoTime);
     }
 
-    /** Creates a meter with another clock. Its nanoseconds must never decrease. */
+    /** Creates a meter with a custom clock, which must never run backwards. */
     Meter(Budget budget, Checker.Progress progress, LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
         this.startNanos = nanoClock.getAsLong();
@@ -78,8 +78,8 @@ final class Meter {
     }
 
     /**
-     * Returns whether the search may hold so many bytes. Garbage counts as used memory. So if the
-     * budget allows more than the free heap, this method may collect garbage and measure again.
+     * Returns whether the search may hold this many bytes. If the heap seems too full, this method
+     * may collect garbage and measure again.
      */
     private boolean bears(long bytes) {
         if (bytes <= memoryBytes) {
@@ -98,8 +98,8 @@ final class Meter {
     }
 
     /**
-     * Creates a meter with a smaller budget. The new meter reports no progress, and the end of its
-     * budget does not stop this meter.
+     * Creates a meter limited to {@code seconds} and to {@code most} bytes. The new meter reports
+     * no progress, and the end of its budget does not stop this meter.
      */
     Meter within(double seconds, long most) {
         long nanos = (long) (Math.max(0, Math.min(seconds, secondsLeft())) * 1e9);
@@ -194,7 +194,7 @@ final class Meter {
         }
     }
 
-    /** One thread's access to the meter. */
+    /** One search's access to the meter. */
     final class Gauge {
         private final boolean racing;
         private volatile boolean cancelled;
@@ -209,7 +209,7 @@ final class Meter {
             this.racing = racing;
         }
 
-        /** Lets the search run for this long. After that, it must pause until the next call. */
+        /** Gives the search a turn of this length. The search then pauses until its next turn. */
         void turn(double seconds) {
             paused = false;
             turnEndsNanos =
@@ -263,7 +263,7 @@ final class Meter {
             step();
         }
 
-        /** Makes the budget look spent to this gauge's thread. Called from another thread. */
+        /** Tells this gauge's search to stop. Any thread may call this method. */
         void cancel() {
             cancelled = true;
         }

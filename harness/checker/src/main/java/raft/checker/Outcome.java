@@ -35,7 +35,7 @@ sealed interface Outcome {
      * to another search.
      *
      * @param atEvent index in the part's events that the search had reached
-     * @param openCount number of operations that were open there
+     * @param openCount number of operations that were pending at that event
      * @param width number of states that the search was keeping
      */
     record GaveUp(int atEvent, int openCount, int width) implements Outcome {}

@@ -179,7 +179,7 @@ final class Queues {
         return outcome != null ? outcome : notEmpty(leftToo);
     }
 
-    /** Takes an enqueue, and returns the event at which its element's dequeue begins. */
+    /** For an enqueue, returns the event at which the dequeue of its element begins. */
     private int gone(int operation) {
         return takenBy[operation] == NONE ? Integer.MAX_VALUE : calls[takenBy[operation]];
     }
@@ -270,7 +270,7 @@ final class Queues {
                 }
             }
             if (best == NONE || gone(best) <= covered) {
-                throw new IllegalStateException("nothing covers gap " + covered);
+                throw new IllegalStateException("no element is present after event " + covered);
             }
             chain.add(best);
             covered = gone(best);

@@ -15,10 +15,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Decides for each {@link Part} of a history, usually one key, whether it is linearizable. Each
- * part is first checked without a search. If that does not decide it, two searches work on it, and
- * the first answer counts. Either search can be a thousand times faster than the other, and the
- * checker cannot predict which.
+ * Decides for each {@link Part} of a history, usually one key, whether it is linearizable. A quick
+ * check comes first. If the part is still undecided, two searches look for a valid order of its
+ * operations, and the first answer counts. Either search can be a thousand times faster than the
+ * other, and the checker cannot predict which.
  *
  * <p>Every search gets a short turn before any gets a long one. So one hard key does not use up the
  * time of all others. The first violation stops all searches.
@@ -34,7 +34,8 @@ final class Race {
     /**
      * The outcome of a part.
      *
-     * @param general whether the outcome is from the depth-first search, which works for any model
+     * @param general true if the outcome was certainly found without shortcuts for a particular
+     *     model
      */
     record Judged(Part part, Outcome outcome, boolean general) {}
 
@@ -198,7 +199,7 @@ final class Race {
         } catch (Meter.Spent e) {
             // The turn ended during a computation that has no partial result.
         } catch (OutOfMemoryError e) {
-            // The meter only estimates memory. If it was wrong, this search ends.
+            // The meter only estimates memory use, so the heap can run out. End this search.
             runner.gauge.fill();
         }
     }

@@ -185,7 +185,7 @@ final class RegisterCheck {
         return fits(search);
     }
 
-    /** Keeps the first snapshot, the latest half, and every other one of the rest. */
+    /** Keeps the first snapshot, the latest half, and every second one of the rest. */
     private static void thin(Deque<RegisterSearch.Snapshot> snapshots) {
         List<RegisterSearch.Snapshot> all = List.copyOf(snapshots);
         snapshots.clear();
@@ -222,12 +222,12 @@ final class RegisterCheck {
     }
 
     /**
-     * Moves each hidden write to the latest place where no operation sees it: directly before
+     * Moves each hidden write back to the nearest place where no operation sees it: directly before
      * another write, or where the register already has its value. A negative entry ~n of {@code
      * order} is the hidden write n; see {@link RegisterSearch}.
      *
-     * <p>No write moves too far back. The search hid the write at some place while the write was
-     * pending. So all operations that ended before the write began come before that place. This
+     * <p>The new order respects real time. The search hides only pending writes. So all operations
+     * that ended before a write began come before the place where the search hid that write. This
      * method picks the same place or a later one.
      */
     private int[] withHidden(int[] order) {

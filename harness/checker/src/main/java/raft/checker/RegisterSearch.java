@@ -20,7 +20,7 @@ import java.util.List;
  * means that the operation may complete. <em>Free</em> means that the operation may still be used
  * to change the value. Only writes use the second bit. A write begins as (not done, free). It
  * becomes (done, not free) when it is placed where others can see its value, and (done, free) when
- * it could be <em>hidden</em>.
+ * it could have been overwritten unseen (see <em>Hiding</em> below).
  *
  * <p>The search uses these reductions:
  *
@@ -33,8 +33,8 @@ import java.util.List;
  *       branching. A pending write of the current value becomes done too, because it would change
  *       nothing.
  *   <li><em>Purpose</em>: when an operation completes, the search places a write before it only if
- *       the write helps a pending operation or a crashed cas. Other writes are hidden or placed
- *       later.
+ *       a pending operation or a crashed cas can use the written value. Other writes are hidden or
+ *       placed later.
  *   <li><em>Twins</em>: among equal pending operations, only the one that completes first is used.
  *       If a linearization uses the other one first, the two can be swapped, because both are
  *       pending. A crashed operation never completes, so it is used last.
@@ -43,18 +43,19 @@ import java.util.List;
  *   <li><em>Dead values</em>: if no pending or later operation needs the current value or compares
  *       with it, the value is dead. All dead values are treated as the same.
  *   <li><em>Dominance</em>: configuration X makes configuration Y redundant if both have the same
- *       value, X has all done and free bits of Y, and X used no crashed operation more often than
- *       Y. Then X can imitate every continuation of Y. A cas must be done in both configurations or
- *       in neither, because only a cas that is not done can still change the value.
+ *       value, X has all done and free bits of Y, and Y has used at least as many crashed
+ *       operations of each class as X. (Equal crashed operations form a class.) Then X can imitate
+ *       every continuation of Y. A cas must be done in both configurations or in neither, because
+ *       only a cas that is not done can still change the value.
  *   <li><em>Relaxed</em> (optional): each crashed operation may be used any number of times. This
- *       only allows more orders. So if a relaxed search gets stuck and has dropped no
- *       configuration, the history is not linearizable.
+ *       only allows more orders. So if an exhaustive relaxed search finds no linearization, the
+ *       history is not linearizable.
  * </ul>
  *
  * <p>If {@code width} is not 0, this is a beam search: the frontier keeps at most that many
  * configurations, as in {@link GeneralSearch}.
  */
-@SuppressWarnings("ArrayRecordComponent") // its records are bundles that are never compared
+@SuppressWarnings("ArrayRecordComponent") // Its records are never compared with equals.
 final class RegisterSearch {
     /** Dominance compares a configuration with at most this many others. */
     private static final int PAIRWISE_MOST = 2048;
@@ -84,7 +85,8 @@ final class RegisterSearch {
     private final Usages usages;
     private int width;
 
-    // For each class: the arguments that its operations share, and the operations, oldest first.
+    // For each class of crashed operations: their shared arguments, and the operations, oldest
+    // first.
     private final LongIntMap crashedNumbers = new LongIntMap();
     private final IntList crashedFirst = new IntList();
     private final IntList crashedSecond = new IntList();

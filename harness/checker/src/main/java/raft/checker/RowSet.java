@@ -29,7 +29,7 @@ final class RowSet {
         traces = new Placed[traced ? 16 : 0];
     }
 
-    /** From now on, compares only these bits of a row's first long. */
+    /** In a row's first long, compares only the bits in {@code mask} from now on. */
     void compareFirstWord(long mask) {
         firstWordMask = mask;
     }

@@ -19,8 +19,8 @@ final class SampleObject {
     private final String kind;
 
     /**
-     * Whether this object is a key of the model "store". Such a key behaves slightly differently
-     * from the model named by {@code kind}.
+     * Whether this object is one key of the model "store". Then {@code kind} is the type of the
+     * key, and reading an empty key returns nil.
      */
     private final boolean stored;
 
@@ -67,7 +67,7 @@ final class SampleObject {
     }
 
     /**
-     * Returns the functions that clients call; some are repeated so that they are called more
+     * Returns the functions that clients pick from. Some are repeated so that they are picked more
      * often.
      */
     List<String> functions() {

@@ -183,8 +183,8 @@ final class Stages {
     }
 
     /**
-     * Checks whether real time allows the operations in the order of their stages. Operations with
-     * a negative stage are left out.
+     * Checks that no operation ended before one of an earlier stage began. Operations with a
+     * negative stage are left out.
      */
     static Outcome inOrder(Part part, int[] stage) {
         int count = part.operationCount();
@@ -219,8 +219,8 @@ final class Stages {
     }
 
     /**
-     * Returns a violation in which the culprits contradict each other. Its position in the history
-     * is the last completion of a culprit.
+     * Returns a violation in which the culprits contradict each other. The violation is reported at
+     * the event where the last culprit completes.
      */
     static Outcome impossible(Part part, Contradiction reason, int... culprits) {
         int at = 0;

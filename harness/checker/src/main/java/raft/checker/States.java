@@ -15,8 +15,8 @@ import java.util.Set;
 
 /**
  * Gives consecutive numbers to the states and operations that a {@link GeneralSearch} or {@link
- * DepthSearch} meets. Equal operations form a class and share a number. A step applies an operation
- * to a state. This object caches the result of each step, as the checker Knossos does.
+ * DepthSearch} meets. Equal operations form an equivalence class and share a number. A step applies
+ * an operation to a state. This object caches the result of each step, as the checker Knossos does.
  */
 final class States {
     /** A step that is impossible. */
@@ -174,9 +174,9 @@ final class States {
     }
 
     /**
-     * Frees memory during a long search. Keeps only the states and classes whose mark in {@code
-     * marks} or {@code classMarks} is not 0. Renumbers them, and overwrites each of those marks
-     * with the new number.
+     * Frees memory during a long search. Keeps state i only if {@code marks[i]} is not 0, and class
+     * i only if {@code classMarks[i]} is not 0. Each kept state or class gets a new number, which
+     * overwrites its mark.
      */
     void keep(int[] marks, int[] classMarks) {
         List<Operation> oldClasses = List.copyOf(classes);

@@ -25,11 +25,11 @@ import java.util.function.LongConsumer;
 /**
  * Checks a history that is larger than memory by reading it several times.
  *
- * <p>The first reading finds the operations that never end. Without this knowledge, the check would
- * wait for them until the end of the file. In the next reading, a {@link LiveChecker} runs a beam
- * search and forgets the operations that it no longer needs. If the beam was too narrow, another
- * reading uses a wider one. A violation is explained from the events of the affected {@link Part}
- * (for example, one key), if they fit in memory.
+ * <p>The first reading finds the invocations that have no completion event. Otherwise the check
+ * would wait for their completion until the end of the file. In the next reading, a {@link
+ * LiveChecker} runs a beam search and forgets the operations that it no longer needs. If the beam
+ * was too narrow, another reading uses a wider one. A violation is explained from the events of the
+ * affected {@link Part} (for example, one key), if they fit in memory.
  */
 public final class StreamChecker {
     private static final int NARROWEST = 64;
@@ -249,7 +249,7 @@ public final class StreamChecker {
         try {
             source.feed(collected, this::watch);
         } catch (Enough e) {
-            // The remaining events cannot matter.
+            // PartSink needs no more events.
         }
         if (collected.overflown) {
             Verdict.Explanation few = contradiction(live);
@@ -282,7 +282,7 @@ public final class StreamChecker {
         try {
             source.feed(few, this::watch);
         } catch (Enough e) {
-            // Events after the dead end cannot matter.
+            // FewSink needs no more events.
         }
         List<HistoryEvent> events = few.events();
         if (events.isEmpty()) {
@@ -456,7 +456,7 @@ public final class StreamChecker {
 
     /**
      * Returns {@code found} with the {@code related} events added: the first events that contain
-     * the unexplained value.
+     * the value seen at the dead end.
      */
     private static Verdict.Explanation related(
             Verdict.Explanation found, List<HistoryEvent> related) {

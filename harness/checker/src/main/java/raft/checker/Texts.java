@@ -60,7 +60,7 @@ final class Texts {
     }
 
     /**
-     * Collects the texts that clients added and put. Returns false if they are ambiguous, if a
+     * Collects the texts that clients appended or put. Returns false if they are ambiguous, if a
      * value is not a text, or if the part has a cas.
      */
     private boolean collect() {

@@ -31,16 +31,16 @@ import java.util.Arrays;
  * other if and only if both are forward and overlap, or if a forward one contains a backward one.
  *
  * <p><em>Crashed operations</em> (those with an unknown outcome): a crashed write or cas counts
- * only if its value was observed. All other crashed operations are left out, which never makes a
- * possible order impossible.
+ * only if its new value was observed. All other crashed operations are left out, because only a
+ * refused cas could need them.
  *
  * <p><em>Refused cas operations</em> (those whose comparison failed) are ignored at first. If the
  * other operations already contradict each other, the history is not linearizable. Otherwise, each
  * refused cas must be put where the register does not have the value that it expected. First, the
- * other operations are put in order, each at its earliest possible time. A refused cas then fits,
- * unless the register had the expected value from the beginning of the cas to its end. If one does
- * not fit, {@link Mending} repairs the order around it. If that fails, there is no verdict and a
- * search must decide.
+ * other operations are put in order, each at its earliest possible time. A refused cas fits into
+ * this order, unless the register had the expected value the whole time that the cas ran. In that
+ * case, {@link Mending} tries to repair the order around the cas. If that fails, there is no
+ * verdict and a search must decide.
  */
 final class UniqueValues {
     private static final int NONE = -1;
@@ -138,8 +138,8 @@ final class UniqueValues {
                 observed.add(value);
             }
         }
-        // If the value of a crashed cas was observed, the cas took effect. So its expected value
-        // counts as observed too.
+        // If the new value of a crashed cas was observed, the cas took effect. So its expected
+        // value counts as observed too.
         for (int i = 0; i < observed.length(); i++) {
             int value = observed.at(i);
             int by = producer[value];

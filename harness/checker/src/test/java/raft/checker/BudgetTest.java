@@ -139,8 +139,8 @@ class BudgetTest {
     }
 
     /**
-     * Runs the general search and ends its time budget when it calls the model's step function for
-     * the {@code lastStep}-th time.
+     * Runs {@link GeneralSearch}. The time runs out at call number {@code lastStep} of the model's
+     * step function.
      */
     private static Verdict generally(List<HistoryEvent> events, Model model, int lastStep) {
         return stopped(events, model, lastStep, Check.Options.GENERAL);

@@ -119,7 +119,8 @@ class CorpusTest {
         assertThat(why.events()).isNotEmpty();
         Verdict live = live(history, model);
         if (Files.exists(beside(file, ".md"))) {
-            // With many open operations the live checker may give up, but it must not say "valid".
+            // A history with a description is from a real run. It may have so many open operations
+            // that the live checker gives up.
             assertThat(live).isNotInstanceOf(Verdict.Valid.class);
         } else {
             assertThat(live).isInstanceOf(Verdict.Violation.class);

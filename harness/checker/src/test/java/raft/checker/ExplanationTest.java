@@ -44,7 +44,7 @@ class ExplanationTest {
         try (Stream<Path> files = Files.list(Path.of("../../histories/corpus/bad"))) {
             return files.sorted().toList().stream()
                     .filter(file -> file.toString().endsWith(".jsonl"))
-                    // Skip histories from test runs. There, one answer can depend on dozens of
+                    // Skip histories of cluster runs. There, one answer can depend on dozens of
                     // operations, so the size of the explanation depends on the available time.
                     .filter(file -> !file.getFileName().toString().matches("(sim|docker)-.*"))
                     .map(f -> DynamicTest.dynamicTest(f.toString(), () -> explains(f)));
@@ -121,7 +121,7 @@ class ExplanationTest {
         assertThat(why.summary()).contains("process").endsWith(".").doesNotContain("null");
         assertThat(why.operations().stream().filter(Verdict.Involved::accused)).isNotEmpty();
         assertThat(why.operations()).allMatch(o -> why.events().contains(o.invocation()));
-        if (why.summary().endsWith("Earlier operations are not shown.")) {
+        if (why.summary().endsWith("Other operations are not shown.")) {
             assertThat(why.operations()).hasSizeLessThanOrEqualTo(SHOWN_MOST);
             return;
         }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
-/** Compares every way of checking with brute force, on small random histories of every model. */
+/** Compares the checker's algorithms with brute force, on small random histories of every model. */
 @Execution(ExecutionMode.CONCURRENT)
 class FuzzTest {
     private static final int SMALL_COUNT = 10_000;
@@ -60,8 +60,8 @@ class FuzzTest {
     /**
      * Reductions are rules that let a search skip some orders of operations. Some bugs in them show
      * only in wide histories, which have more concurrent operations than brute force can handle. So
-     * this test compares the results with those of the general search, which uses no reductions for
-     * registers.
+     * this test compares the results with those of the general search, which has no
+     * register-specific reductions.
      */
     @Test
     void reducedSearchesAgreeWithTheGeneralOneOnWideHistories() {
@@ -146,7 +146,7 @@ class FuzzTest {
                                 + seed
                                 + " with "
                                 + options
-                                + ": linearizable is "
+                                + ": expected linearizable = "
                                 + expected
                                 + ", checker says "
                                 + verdict

@@ -117,8 +117,8 @@ class LiveCheckerTest {
     }
 
     /**
-     * The beam search must be wide enough: if it keeps only 64 candidate states, it gives up on
-     * each of these histories.
+     * The live checker must keep enough candidate states. If it keeps only 64, it gives up on each
+     * of these histories.
      */
     @Test
     void followsManyProcessesWithCrashedOperations() {
@@ -133,8 +133,7 @@ class LiveCheckerTest {
     }
 
     /**
-     * A read of an overwritten value is found at once, even if the search had too many candidate
-     * states and dropped some.
+     * The checker must report a stale read, even if its search has dropped some candidate states.
      */
     @Test
     void findsAStaleReadAmongManyCrashedOperations() {

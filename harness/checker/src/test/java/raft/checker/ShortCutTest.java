@@ -33,8 +33,8 @@ class ShortCutTest {
     }
 
     /**
-     * The thresholds are low, because a shortcut cannot decide every history. For example, {@link
-     * Queues} needs unique values, and only a third of the samples have them.
+     * A shortcut cannot decide every history, so the test expects a verdict for only some samples.
+     * For example, {@link Queues} needs unique values, and only a third of the samples have them.
      */
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
@@ -60,8 +60,8 @@ class ShortCutTest {
     }
 
     /**
-     * Refused cas operations make this hard: {@link UniqueValues} first orders the other
-     * operations, and must then change that order in many places.
+     * These histories are hard because of their failed cas operations: {@link UniqueValues} first
+     * orders the other operations, and must then change that order in many places.
      */
     @ParameterizedTest(name = "{0} processes, crash probability {1}")
     @CsvSource({"3, 0", "10, 0", "60, 0", "3, 0.3", "10, 0.05", "60, 0.01"})

@@ -59,8 +59,8 @@ class StreamCheckerTest {
     }
 
     /**
-     * If some operations have an unknown outcome, the checker may assume that one of them made a
-     * cas fail. That must not cause wrong verdicts.
+     * To explain a failed cas, the checker may assume that an operation with an unknown outcome
+     * changed the value. That must not cause wrong verdicts.
      */
     @Test
     void agreesWithTheGeneralSearchOnWideHistoriesWhereItIsCertain() throws IOException {
@@ -84,8 +84,9 @@ class StreamCheckerTest {
     }
 
     /**
-     * With twenty processes and crashed operations (those with an unknown outcome), the beam search
-     * gives up sooner or later, whatever its width. The checker must still find a stale read.
+     * With twenty processes and crashed operations (those with an unknown outcome), the checker's
+     * beam search gives up sooner or later, however wide the beam is. The checker must still find a
+     * stale read.
      */
     @Test
     void findsAStaleReadAmongManyCrashedOperations() throws IOException {
@@ -98,12 +99,12 @@ class StreamCheckerTest {
 
     @Test
     void aViolationCountsEvenIfTheBudgetEndsDuringItsExplanation() throws IOException {
-        // The small budget cannot hold the events, so the explanation needs a further reading.
+        // The events exceed the memory budget, so the checker rereads them for the explanation.
         var budget = new Budget(Duration.ofSeconds(60), 8 << 20);
         List<HistoryEvent> events =
                 HistoryGenerator.generate(new HistoryGenerator.Shape(1, 20_000, 3, 1, 0, 0, 0.9))
                         .events();
-        // The first reading counts the operations, and the second finds the violation.
+        // The checker finds the violation in its second pass over the history.
         for (int allowed = 2; allowed <= 4; allowed++) {
             int[] left = {allowed};
             StreamChecker.Source source =
@@ -166,8 +167,8 @@ class StreamCheckerTest {
     }
 
     /**
-     * The events take 60 MB, and the JVM has a heap of 24 MB. The checker must still decide a valid
-     * history and one with a stale read, in every format.
+     * The events take 60 MB, and the JVM has a heap of 24 MB. The checker must still accept a valid
+     * history and reject one with a stale read, in every format.
      */
     @Test
     void decidesAHistoryLargerThanTheHeap() throws IOException, InterruptedException {

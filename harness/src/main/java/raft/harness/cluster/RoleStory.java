@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Explains how a node got its role, from the role changes and votes that the nodes reported. */
+/** Uses the reported role changes and votes to explain how a node got its role. */
 public final class RoleStory {
     /**
      * A sentence about a role change or a vote, without a full stop. The time is from the clock of
@@ -18,7 +18,7 @@ public final class RoleStory {
      * Tells how a node got its current role.
      *
      * @param changes the changes of all nodes; those of each node must be sorted oldest first
-     * @return newest first; empty if the node reported no change of its role
+     * @return the lines, newest first; empty if the node reported no role change
      */
     public static List<Line> of(List<Transition> changes, String node) {
         List<Line> lines = new ArrayList<>();

@@ -27,9 +27,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Checks what a cluster of containers needs. It tries the fault tools in a real container. A list
- * of kernel modules would not be enough: a container may not be allowed to use a listed module, and
- * a module that is not listed may be built in.
+ * Checks whether this machine can run a cluster of containers. It tries the tools that inject
+ * faults, such as iptables, in a real container. A list of kernel modules would not be enough: a
+ * container may not be allowed to use a listed module, and a module that is not listed may be built
+ * in.
  */
 public final class Doctor {
     /** Space for the images, a Java runtime and some runs. A first run writes about half of it. */
@@ -72,7 +73,7 @@ public final class Doctor {
     /**
      * One check and its result.
      *
-     * @param name one word
+     * @param name the name of the check, such as "iptables"
      * @param needed whether a test on containers needs this check to pass
      * @param found what the check saw
      * @param remedy a command or advice that fixes the problem, or ""
@@ -167,7 +168,7 @@ public final class Doctor {
                     "engine-use",
                     State.MISSING,
                     true,
-                    "the engine answers but fails: " + Engine.rootMessage(e),
+                    "the engine is running, but a check failed: " + Engine.rootMessage(e),
                     "docker/engine down; docker/engine up");
         }
     }
@@ -362,7 +363,7 @@ public final class Doctor {
                 "ip6tables",
                 false,
                 "ip6tables" + rule + " && ip6tables-save -c | grep -q try",
-                "IPv6 partitions (only if containers have IPv6)",
+                "IPv6 partitions (only needed with IPv6)",
                 "modprobe ip6_tables ip6table_filter");
         trial(
                 shell,
@@ -420,7 +421,7 @@ public final class Doctor {
                 "./raft clean --images; the next run rebuilds the image with libdisk");
     }
 
-    /** Creates and removes a network with both IPv4 and IPv6. */
+    /** Tries to create a network with both IPv4 and IPv6. */
     private void ipv6(DockerClient docker, String run) {
         String reason = "";
         try {

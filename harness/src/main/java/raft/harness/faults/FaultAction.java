@@ -9,9 +9,8 @@ import java.util.stream.Collectors;
  * A cluster needs nothing else to inject the fault. If a cluster does not support an action, it
  * answers with {@link FaultOutcome.Status#SKIPPED} and the reason.
  *
- * <p>Most actions last until they are healed; their comments say what healing means. Actions of
- * several faults may be active at the same time, even on the same node or link. Healing one leaves
- * the others active.
+ * <p>Most actions last until they are healed. Actions of several faults may be active at the same
+ * time, even on the same node or link. Healing one leaves the others active.
  */
 public sealed interface FaultAction {
     /** Returns the nodes that may lose data which was on their disk. */
@@ -232,7 +231,7 @@ public sealed interface FaultAction {
 
         @Override
         public String toString() {
-            return "restart one after the other " + nodes;
+            return "restart " + nodes + " one after the other";
         }
     }
 
@@ -338,7 +337,7 @@ public sealed interface FaultAction {
 
         @Override
         public String toString() {
-            return "flip a bit in the files of " + nodes;
+            return "flip a bit in the log of " + nodes;
         }
     }
 
@@ -384,7 +383,7 @@ public sealed interface FaultAction {
      * data. Healed by starting it again.
      *
      * @param keptPercent share of the unsynced bytes that reached the disk; with more than 0, the
-     *     last write is torn
+     *     last write may be torn
      */
     record LostWrites(List<String> nodes, int keptPercent) implements Disk {
         public LostWrites {
@@ -497,7 +496,7 @@ public sealed interface FaultAction {
     sealed interface Membership extends FaultAction {}
 
     /**
-     * Lets a new, empty node join as a learner and become a voter. Healed by removing it.
+     * Lets a spare node join as a learner and become a voter. Healed by removing it.
      *
      * @param node a node that is not a voter yet
      */

@@ -63,9 +63,9 @@ public enum FaultKind {
     /** All nodes hear the leader, but the leader hears no node. */
     PARTITION_LEADER_DEAF(
             Family.PARTITION, Target.LEADER, among -> among.cut(among.rest(), among.first())),
-    /** The link between two nodes, in both directions. */
+    /** Cuts the link between two nodes in both directions. */
     PARTITION_LINK(Family.PARTITION, Target.ANY, Among::oneLink),
-    /** The leader against all others, repeatedly cut and connected. */
+    /** Repeatedly cuts the leader off from all others and reconnects it. */
     PARTITION_FLAPPING(
             Family.PARTITION,
             Target.LEADER,
@@ -98,7 +98,7 @@ public enum FaultKind {
             Family.PAUSE, Target.ANY, among -> new FaultAction.Pause(among.some(among.majority()))),
     PAUSE_ALL(Family.PAUSE, Target.ANY, among -> new FaultAction.Pause(among.order())),
 
-    // ---- Clocks. A jump can be as short as a scheduling delay or as long as minutes. ----
+    // ---- Clocks. By default, jumps range in size from milliseconds to minutes. ----
 
     CLOCK_JUMP(
             Family.CLOCK,
@@ -316,7 +316,7 @@ public enum FaultKind {
     /**
      * Returns the action for the current state of the cluster.
      *
-     * @param chosen decides which node is selected first
+     * @param chosen the target, which decides the first node to select
      * @param order all members, in the order that the plan contains
      * @param view what is known about the cluster
      * @param parameters values from {@link #complete}

@@ -7,7 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Combines the outcomes of several nodes into the outcome of one fault. */
+/** Combines a fault's outcomes on several nodes into one outcome. */
 public final class Findings {
     private Findings() {}
 
@@ -27,9 +27,9 @@ public final class Findings {
     }
 
     /**
-     * Combines the outcomes of a fault that can be proven only on nodes that run into it. For
-     * example, a follower without a leader may write nothing to its faulty disk. The fault counts
-     * as proven if it is proven on at least one node and was skipped on none.
+     * Combines the outcomes of a fault that some nodes may never run into. For example, a follower
+     * without a leader may write nothing to its faulty disk. The fault counts as proven if it is
+     * proven on at least one node and was skipped on none.
      */
     public static FaultOutcome onSome(List<FaultOutcome> parts) {
         return provenBeside(Status.INDETERMINATE, parts);
@@ -43,10 +43,7 @@ public final class Findings {
         return provenBeside(Status.SKIPPED, parts);
     }
 
-    /**
-     * Counts the result as proven if some parts are proven and all others have status {@code
-     * other}.
-     */
+    /** Like {@link #all}, but a mix of INSTALLED and {@code other} counts as INSTALLED. */
     private static FaultOutcome provenBeside(Status other, List<FaultOutcome> parts) {
         Set<Status> seen = EnumSet.noneOf(Status.class);
         parts.forEach(part -> seen.add(part.status()));
@@ -55,7 +52,7 @@ public final class Findings {
                 : all(parts);
     }
 
-    /** Puts the evidence of unproven parts last, where a reader looks for the reason. */
+    /** Collects the evidence of all outcomes. The evidence of unproven outcomes comes last. */
     private static List<String> evidence(List<FaultOutcome> parts) {
         List<String> evidence = new ArrayList<>();
         for (boolean proven : new boolean[] {true, false}) {

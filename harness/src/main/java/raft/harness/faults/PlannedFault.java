@@ -122,7 +122,7 @@ public record PlannedFault(
         return endMillis - startMillis;
     }
 
-    /** Returns the action for the current state of the cluster. */
+    /** Returns what this fault does to which nodes, given the cluster's current state. */
     public FaultAction resolve(View view) {
         return kind.resolve(target, order, view, parameters);
     }
@@ -133,7 +133,7 @@ public record PlannedFault(
      * @param target see {@link Target}; the kind's default target if null
      * @param trigger see {@link Trigger#parse}; "time" if null
      * @param until same format as {@code trigger}
-     * @param order the order of the nodes; all members if null
+     * @param order the order in which the fault picks nodes; the list of members if null
      * @param parameters the kind's parameters; missing ones get their default values
      * @param resolved the concrete action, known after the fault was injected; ignored when read
      */

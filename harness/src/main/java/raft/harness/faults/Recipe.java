@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 @SuppressWarnings("ImmutableEnumChecker")
 public enum Recipe {
     /**
-     * A node that was cut off returns and becomes the leader. It must then update a node that was
-     * cut off even longer.
+     * A node that was cut off returns and may become the leader. It must then send the missing
+     * entries to a node that was cut off even longer.
      */
     PARTITION_STALE_LEADER(
             Family.PARTITION,
@@ -38,7 +38,10 @@ public enum Recipe {
             Family.KILL, step(FaultKind.DISK_LOST_WRITES_ALL, "write-acknowledged", 0, "time", 15)),
     /** As {@link #PARTITION_STALE_LEADER}, but the nodes are frozen. */
     PAUSE_STALE_LEADER(Family.PAUSE, staleLeader(FaultKind.PAUSE_ONE, FaultKind.PAUSE_LEADER)),
-    /** The leader is frozen until another one is elected. By then, the old lease has expired. */
+    /**
+     * The leader is frozen until another one is elected. By then, the frozen leader's lease has
+     * expired.
+     */
     PAUSE_PAST_LEASE(Family.PAUSE, step(FaultKind.PAUSE_LEADER, "time", 0, "leader-elected", 50)),
 
     /**
@@ -134,19 +137,20 @@ public enum Recipe {
     }
 
     /**
-     * Returns whether this recipe looks for beginners' mistakes. A family of faults includes such a
-     * recipe only in runs with {@code --bin}; see {@link FaultChoice#forPrograms}.
+     * Returns whether this recipe looks for beginners' mistakes. If {@code --faults} names only the
+     * recipe's family, such a recipe is used only with {@code --bin}; see {@link
+     * FaultChoice#forPrograms}.
      */
     public boolean isForPrograms() {
         return this == PARTITION_LEADER_CHASE || this == PACKETS_DUPLICATE_VOTES;
     }
 
-    /** The family that includes this recipe. */
+    /** The family of faults that this recipe belongs to. */
     public Family family() {
         return family;
     }
 
-    /** Returns all kinds that this recipe needs. */
+    /** Returns the kinds of fault that this recipe needs. */
     public Set<FaultKind> kinds() {
         return steps.stream().map(Step::kind).collect(Collectors.toSet());
     }
@@ -163,7 +167,7 @@ public enum Recipe {
      * @param firstId id of the first fault; the others get the next ids
      * @param startMillis when the recipe begins
      * @param lengthMillis how long the recipe takes if no event delays it
-     * @param order all members, in random order
+     * @param order all members of the cluster, in the order in which the faults pick them
      */
     public List<PlannedFault> faults(
             long firstId, long startMillis, long lengthMillis, List<String> order) {

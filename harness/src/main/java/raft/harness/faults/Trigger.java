@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /**
  * An event that starts or ends a planned fault. The fault also has a planned start time and end
- * time. It waits for both the time and the event, so a trigger can only delay the start or the end.
+ * time. A trigger can only delay the start or the end.
  */
 public sealed interface Trigger {
     Trigger TIME = new Time();
@@ -19,7 +19,10 @@ public sealed interface Trigger {
         }
     }
 
-    /** A leader is seen whose term is higher than all terms seen before the wait began. */
+    /**
+     * A leader appears in a term that is higher than all terms seen before the fault began to wait
+     * for this event.
+     */
     record LeaderElected() implements Trigger {
         @Override
         public String toString() {

@@ -13,7 +13,7 @@ import java.util.Set;
  *     voters
  * @param away nodes that are down, frozen, removed or cut off because of an active fault
  * @param rejoined nodes that were away and returned, most recent first
- * @param behind the members, with the one furthest behind first; empty if the order is unknown
+ * @param behind all members, sorted by commit index, lowest first; empty if the order is unknown
  */
 public record View(
         @Nullable String leader,

@@ -30,8 +30,8 @@ public record Gate(String name, boolean passed, String words) {
      * hardly shows how the system behaves.
      *
      * <p>Generated fault plans leave some time without faults. With such plans, correct systems
-     * have always decided at least 40 % of the operations. If a plan prevents a majority nearly all
-     * the time, even a correct system fails this gate.
+     * have always decided at least 40 % of the operations. If a plan leaves no working majority for
+     * nearly the whole run, even a correct system fails this gate.
      */
     private static final double DECIDED_SHARE_MIN = 0.1;
 
@@ -51,15 +51,15 @@ public record Gate(String name, boolean passed, String words) {
     /**
      * Judges a finished run.
      *
-     * @param functions kinds of operations. Each must have succeeded at least once, and a minimum
-     *     share of each must have returned a result.
+     * @param functions kinds of operations. Each kind must have succeeded at least once, and enough
+     *     of its calls must have returned a result.
      * @param planGiven whether the user chose the fault plan. If so, each of its faults must have
      *     started.
      * @param choice the requested kinds, families and recipes of faults. The lab must have seen
      *     each take effect at least once. If the user chose "all", the cluster may skip some. The
      *     lab must also have seen every fault end.
      * @param ratePerSecond the requested rate, or 0 to skip the gates for rate and overlap
-     * @param concurrency number of client processes; a single one cannot overlap with another
+     * @param concurrency number of client processes; with only one, operations cannot overlap
      * @param nodeCount number of nodes; with a single one the leader cannot change
      */
     public static List<Gate> judge(
@@ -85,7 +85,8 @@ public record Gate(String name, boolean passed, String words) {
                             "rate",
                             reached,
                             String.format(
-                                    "%.0f of the requested %.0f operations per second%s",
+                                    "clients sent %.0f of the requested %.0f operations per"
+                                            + " second%s",
                                     rate,
                                     ratePerSecond,
                                     reached ? "" : "; lower --rate or raise --concurrency")));

@@ -91,8 +91,8 @@ public final class RunRecord {
         }
 
         /**
-         * Returns whether the fault may still be active. An injection that was not proven counts
-         * too, unless the heal found nothing to undo.
+         * Returns whether the fault may still be active. A fault whose injection was not proven may
+         * be active too, unless the heal was proven or found nothing to undo.
          */
         boolean mayLast() {
             boolean nothingLeft =
@@ -301,7 +301,10 @@ public final class RunRecord {
                 .forEach(node -> elected(nanos, node.node(), node.term()));
     }
 
-    /** Records when a node was elected. The earliest known time counts. */
+    /**
+     * Records when a node was elected. If an election is reported several times, the earliest time
+     * is kept.
+     */
     public void elected(long nanos, String node, long term) {
         Predicate<LeaderChange> isSame = one -> one.term() == term && one.leader().equals(node);
         if (leaderChanges.stream().filter(isSame).noneMatch(one -> one.timeNanos() <= nanos)) {
@@ -385,8 +388,8 @@ public final class RunRecord {
     }
 
     /**
-     * Returns the share of the workload's operations that began while another one was running, 0 to
-     * 1.
+     * Returns the share (0 to 1) of the workload's operations that began while another one was
+     * running.
      */
     public double overlappedShare() {
         return workloadInvokedCount == 0 ? 0 : (double) overlappedCount / workloadInvokedCount;

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
  * Writes the results of a nightly run as JUnit XML for CI.
  *
  * <p>Each combination of workload, faults and cluster ({@link Cell}) is one test case. It has the
- * same name every night, so that CI can show its history. The test case reports the combination's
- * worst result of the night: a JUnit failure for a violation, or a JUnit error for a harness error.
- * A combination counts as skipped if it was not tested, its verdict is unknown, or it has too
- * little evidence.
+ * same name every night, so that CI can compare its results over time. The test case reports the
+ * combination's worst result of the night: a JUnit failure for a violation, or a JUnit error for a
+ * harness error. A combination counts as skipped if it was not tested, its verdict is unknown, or
+ * it has too little evidence.
  */
 final class JUnitXml {
     private JUnitXml() {}
@@ -50,7 +50,7 @@ final class JUnitXml {
                         Html.text(name),
                         runs.stream().mapToDouble(NightRun::wallSeconds).sum());
         if (runs.isEmpty()) {
-            return start + "<skipped message=\"not tested in this night\"/></testcase>\n";
+            return start + "<skipped message=\"not tested in this nightly run\"/></testcase>\n";
         }
         NightRun worst = NightRun.worst(runs);
         return start

@@ -19,17 +19,17 @@ import java.util.regex.Pattern;
 /**
  * Runs one night of tests.
  *
- * <p>The canaries (planted bugs that must be found) run first. Then the whole test matrix (all
- * {@link Cell cells}) runs again and again, with new seeds in each round, until the time budget is
- * spent. A test that crashes, hangs or cannot start counts as an error, and the night continues.
- * Every result is saved immediately, so a night that was killed can be resumed. Before each test,
- * the HTML page with the night's results is updated.
+ * <p>The canaries (planted bugs that must be found) run first. Then every {@link Cell} (a
+ * combination of workload, faults and cluster) runs once per round, with a new seed, until the time
+ * budget or the round limit is reached. A test that crashes, hangs or cannot start counts as an
+ * error, and the night continues. Every result is saved immediately, so a night that was killed can
+ * be resumed. Before each test, the HTML page with the night's results is updated.
  */
 public final class Night {
     /** Extra time for a test to start and stop the cluster, check the history and save the run. */
     private static final long GRACE_MILLIS = 10 * 60_000;
 
-    /** These faults reveal a stale leader soonest. */
+    /** The canaries run with these faults, which cut off the leader. */
     private static final String CANARY_FAULTS = "partition-leader-minority+partition-leader-alone";
 
     private static final long CANARY_MILLIS_MIN = 30_000;
@@ -78,7 +78,7 @@ public final class Night {
     /**
      * What a night is doing.
      *
-     * @param expectedSeconds expected duration, estimated from similar tests of this night
+     * @param expectedSeconds how long the test will probably take
      * @param leftSeconds the remaining time of the night
      */
     public record Now(String test, Instant since, double expectedSeconds, double leftSeconds) {
@@ -153,10 +153,7 @@ public final class Night {
         }
     }
 
-    /**
-     * Returns the seed from the options, or else one derived from the folder's name, which is the
-     * start time.
-     */
+    /** Returns the seed from the options, or else one derived from the night's start time. */
     private long nightSeed() {
         return options.seed() != 0 ? options.seed() : folder.begin().hashCode();
     }
@@ -203,7 +200,7 @@ public final class Night {
         NightRun run =
                 launch(new PlannedTest(cell, name, round, seed, plantedBug, timeMillis, earlier));
         if (observer.stopRequested() && !run.isViolation() && !run.isValid()) {
-            // The stop may have cut this test short, so it runs again when the night is resumed.
+            // The stop may have cut this test short. Discard it, so a resumed night repeats it.
             return;
         }
         results.add(run);
@@ -258,7 +255,7 @@ public final class Night {
                     Files.readAllLines(log, java.nio.charset.StandardCharsets.ISO_8859_1).stream()
                             .filter(line -> !line.endsWith(" --help' shows all options"))
                             .toList();
-            return lines.isEmpty() ? "it printed nothing" : lines.getLast();
+            return lines.isEmpty() ? "its log is empty" : lines.getLast();
         } catch (IOException e) {
             return "it left no log";
         }

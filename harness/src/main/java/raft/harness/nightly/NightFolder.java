@@ -28,9 +28,9 @@ import java.util.stream.Stream;
  * The folder of a night (one nightly series of tests): {@code <root>/nightly/<UTC
  * time>[-shard-i-of-n]/}.
  *
- * <p>It contains the options in night.json, and the folders runs/ and logs/. The file
- * progress.jsonl has one line for each finished test. The files summary.json, junit.xml and
- * index.html have the results so far, and are replaced before each test and at the end.
+ * <p>It contains night.json (the options) and the folders runs/ and logs/. The file progress.jsonl
+ * has one line for each finished test. The files summary.json, junit.xml and index.html have the
+ * results so far, and are replaced before each test and at the end.
  */
 public final class NightFolder {
     private static final DateTimeFormatter TIME =
@@ -55,7 +55,7 @@ public final class NightFolder {
         this.path = path;
     }
 
-    /** Returns all nights below the folder of all runs, oldest first. */
+    /** Returns the folders of all nights under {@code root}, oldest first. */
     public static List<Path> nights(Path root) throws IOException {
         Path nightly = root.resolve("nightly");
         if (!Files.isDirectory(nightly)) {
@@ -87,7 +87,7 @@ public final class NightFolder {
                     return new NightFolder(night);
                 }
             } catch (IOException | JacksonException e) {
-                // The night is from another version, so it cannot be resumed.
+                // The night's files cannot be read, so it cannot be resumed.
             }
         }
         return null;
@@ -102,7 +102,7 @@ public final class NightFolder {
     }
 
     /**
-     * @param base name of the folder; if it exists, a number is added
+     * @param base the folder's name; if that name is taken, a number is appended
      */
     static NightFolder create(Path root, NightOptions options, String base) throws IOException {
         Path nightly = root.resolve("nightly");
@@ -143,7 +143,7 @@ public final class NightFolder {
         return options().withShard(new Shard(1, options().shard().of()));
     }
 
-    /** Returns whether the night has ended. Otherwise it still runs, or was interrupted. */
+    /** Returns whether the night has ended. If not, it is running or was interrupted. */
     boolean isFinished() throws IOException {
         return Files.exists(path.resolve("summary.json")) && summary().finished();
     }

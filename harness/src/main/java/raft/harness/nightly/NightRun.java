@@ -13,18 +13,19 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One test of a night (a nightly run), as printed and as saved in progress.jsonl.
+ * One test of a nightly run, as printed and as saved in progress.jsonl.
  *
  * @param verdict {@link Outcome#label}
  * @param operations number of operations that clients started
- * @param seconds duration of the run, not counting the cluster's start and the check of the history
- * @param run the run's folder, or "" if there is none
+ * @param seconds duration of the test, not counting the cluster's start and the check of the
+ *     history
+ * @param run the test's folder, or "" if there is none
  * @param cell the {@link Cell#id}; for a test with a planted bug, a name such as "canary, docker"
  * @param plantedBug the bug that this test must find, which makes the test a canary; null for a
  *     normal test
  * @param wallSeconds duration of the whole test
- * @param throughput successes per second
- * @param longestUnavailableMillis longest time between two successes, -1 if unknown
+ * @param throughput successful operations per second
+ * @param longestUnavailableMillis longest time between two successful operations, -1 if unknown
  * @param explanation explanation of a violation, otherwise null
  * @param reasons the reasons for the verdict
  * @param known whether an earlier night had the same failure; see {@link Finding}
@@ -84,7 +85,7 @@ public record NightRun(
     }
 
     /**
-     * Returns the command that explains a test. If there is no run folder, the command prints the
+     * Returns the command that explains a test. If the test has no folder, the command prints the
      * test's log.
      */
     static String explain(String run, Path log) {
@@ -93,7 +94,7 @@ public record NightRun(
                 : "./raft why " + ShortPath.argument(Path.of(run));
     }
 
-    /** Returns a copy of this record that points to the run's new folder. */
+    /** Returns a copy of this record that points to the test's new folder. */
     NightRun movedTo(String folder, String newExplain, boolean isKnown) {
         return new NightRun(
                 verdict,

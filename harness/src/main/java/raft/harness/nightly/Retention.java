@@ -12,11 +12,11 @@ import java.util.List;
  * Deletes data of nightly tests that is no longer needed.
  *
  * <p>A canary is a test with a planted bug, which the lab must find. A cell is one combination of
- * workload, faults and cluster.
+ * workload, faults, kind of cluster and number of nodes.
  *
  * <p>All canaries, and all tests that were not valid, are always kept completely. Any other test
  * loses its history, node logs and report when it ends, unless it is the first valid test of its
- * cell. Later, {@link #thinOldNights} deletes all valid tests except canaries.
+ * cell. {@link #thinOldNights} deletes the valid tests of old nights, except canaries.
  */
 public final class Retention {
     private static final List<String> THIN =

@@ -146,7 +146,7 @@ public final class Administration {
         if (!said.ok()) {
             return said.outcome();
         }
-        // The new snapshot must cover all that the node had applied when it was asked.
+        // The new snapshot must cover all entries that were applied before the request.
         boolean newer = waitFor(() -> snapshotIndex(status(node)) >= before.appliedIndex());
         return Findings.of(
                 newer ? Status.INSTALLED : Status.INDETERMINATE,
@@ -261,7 +261,8 @@ public final class Administration {
         }
         List<String> before = electorate.voters;
         if (before.contains(node)) {
-            return Findings.of(Status.SKIPPED, node + " already votes; the voters are " + before);
+            return Findings.of(
+                    Status.SKIPPED, node + " is already a voter; the voters are " + before);
         }
         FaultOutcome outcome = addVoter(node, before);
         if (outcome.status() != Status.SKIPPED) {
@@ -299,7 +300,8 @@ public final class Administration {
         List<String> before = electorate.voters;
         FaultOutcome outcome =
                 before.contains(node)
-                        ? Findings.of(Status.INSTALLED, node + " votes; the voters are " + before)
+                        ? Findings.of(
+                                Status.INSTALLED, node + " is a voter; the voters are " + before)
                         : addVoter(node, before);
         if (outcome.status() == Status.INSTALLED) {
             removed.remove(fault);
@@ -412,8 +414,8 @@ public final class Administration {
                             leader.node()
                                     + " leads term "
                                     + leader.term()
-                                    + ", but the voters are changing, or no majority of them was"
-                                    + " seen in that term"));
+                                    + ", but the voters are changing, or no majority of them"
+                                    + " reports that term"));
         }
         Said said = ask(leader.node(), new Request.Admin.ReadConfiguration());
         List<String> voters =

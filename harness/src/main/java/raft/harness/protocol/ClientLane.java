@@ -38,7 +38,9 @@ import java.util.function.LongSupplier;
  * that.
  */
 final class ClientLane implements NodeLink.Owner {
-    /** A handshake that takes longer is given up: a new connection is more likely to succeed. */
+    /**
+     * A timeout does not abort a connection's handshake unless the handshake is older than this.
+     */
     private static final long HANDSHAKE_NANOS_MAX = 3_000_000_000L;
 
     private final Map<String, InetSocketAddress> nodes;
@@ -131,7 +133,7 @@ final class ClientLane implements NodeLink.Owner {
     }
 
     /**
-     * Returns when {@link #expire} has something to do, or Long.MAX_VALUE if no operation is in
+     * Returns the time at which to call {@link #expire}, or Long.MAX_VALUE if no operation is in
      * progress.
      */
     long deadlineNanos() {

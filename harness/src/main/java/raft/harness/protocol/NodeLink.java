@@ -35,7 +35,7 @@ final class NodeLink {
 
     /** Receives the events of a connection; each call comes from {@link #selected}. */
     interface Owner {
-        /** The handshake is done; requests may be sent. */
+        /** The connection is ready for requests. */
         void ready(NodeLink link) throws IOException;
 
         void answered(NodeLink link, Answer answer) throws IOException;

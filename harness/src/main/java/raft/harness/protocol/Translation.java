@@ -31,9 +31,9 @@ public final class Translation {
     public record Learnt(Ending ending, @Nullable Value value) {}
 
     /**
-     * Returns the request for an operation. A read or write of [version, value] goes to a versioned
-     * register (one that counts its writes). So does a compare-and-set of [version, [expected,
-     * new]].
+     * Returns the request for an operation. Some operations use a versioned register, which counts
+     * its writes. Their value has the form [version, value] for a read or write, and [version,
+     * [expected, new]] for a compare-and-set.
      *
      * @throws IllegalArgumentException if the protocol has no such request
      */
@@ -161,8 +161,8 @@ public final class Translation {
     }
 
     /**
-     * Returns the request for a write. A pair [version, value] goes to a versioned register; its
-     * version is ignored.
+     * Returns the request for a write. A pair [version, value] is written to a versioned register.
+     * The version in the pair is ignored.
      */
     private static Request write(Bytes key, Value value) {
         return value instanceof Value.Seq(List<Value> values) && values.size() == 2

@@ -28,8 +28,7 @@ import java.util.stream.Stream;
  *
  * @param id the node's name
  * @param roles the node's roles; each one lasts until the next
- * @param changes what the node reported about its votes and its Raft log, around the time when the
- *     run failed
+ * @param changes what the node reported about its votes and its Raft log
  * @param logs lines of node.log whose time is known
  * @param clock how far the node's clock was off
  */
@@ -47,8 +46,8 @@ record NodeLane(
 
     /**
      * @param topic "vote", "log", "commit", "truncate", "snapshot" or "config"
-     * @param value the candidate for "vote", the new entry's index and term ("17/3") for "log", the
-     *     commit index for "commit", the first removed index for "truncate"
+     * @param value for "vote", the candidate; for "log", the new entry's index and term ("17/3");
+     *     for "commit", the commit index; for "truncate", the first removed index
      */
     record Change(long micros, String topic, long term, String value, String words) {}
 
@@ -75,8 +74,8 @@ record NodeLane(
      * Reads the nodes of a run's folder, sorted by name. Unreadable files are reported and left
      * out.
      *
-     * @param failureMicros when the run failed, or Long.MAX_VALUE if it did not fail. Only the
-     *     changes near this time are kept
+     * @param failureMicros when the run failed, or Long.MAX_VALUE if it did not fail. If a node has
+     *     too many changes, only those near this time are kept
      */
     static List<NodeLane> read(Path runFolder, long failureMicros, Consumer<String> problems) {
         List<NodeLane> lanes = new ArrayList<>();
@@ -186,8 +185,8 @@ record NodeLane(
         private final List<Role> samples = new ArrayList<>();
         private final List<Offset> clock = new ArrayList<>();
 
-        // Estimates of when the run began, in UTC. Each line of status.jsonl that has both the
-        // run's time and UTC gives one.
+        // Estimates of when the run began, in UTC. There is one for each line of status.jsonl that
+        // has a UTC timestamp.
         private final List<Long> beginUtcMicros = new ArrayList<>();
 
         Reading(Path runFolder, String id, Consumer<String> problems) {

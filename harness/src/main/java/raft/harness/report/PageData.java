@@ -22,8 +22,7 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * The data for a run's HTML report page. Operations are stored in columns, so that a page with
- * 100,000 operations stays small and opens quickly. Times in the JSON are microseconds since the
- * start of the run.
+ * 100,000 operations stays small and opens quickly. Timestamps in the JSON are in microseconds.
  */
 final class PageData {
     /** Maximum number of operations on a page. More would make the page slow to open. */
@@ -210,7 +209,7 @@ final class PageData {
     private static void value(JsonGenerator json, Value value) {
         switch (value) {
             case Value.Nil ignored -> json.writeNull();
-            // JavaScript would round larger numbers.
+            // JavaScript would round such a large number.
             case Value.Int(long number) when Math.abs(number) > 1L << 53 ->
                     json.writeString(Long.toString(number));
             case Value.Int(long number) -> json.writeNumber(number);

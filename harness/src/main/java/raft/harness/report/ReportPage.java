@@ -27,8 +27,7 @@ import java.util.stream.Stream;
 /**
  * Writes the HTML page of one run: a single file that works offline.
  *
- * <p>It is built from every file of the run that can be read. Missing or damaged files are listed
- * at the top of the page.
+ * <p>The page is built from the run's files. It lists missing or damaged files at the top.
  */
 public final class ReportPage {
     /** Name of the page's file in a run's folder. */
@@ -547,7 +546,7 @@ public final class ReportPage {
     private void gaps(StringBuilder out) {
         out.append("<h3 style=\"margin-top:18px\">Longest times without a success</h3>");
         if (statistics.gaps().isEmpty()) {
-            out.append("<p class=\"muted\">None of 100 ms or more.</p>");
+            out.append("<p class=\"muted\">No gap lasted 100 ms or more.</p>");
             return;
         }
         out.append("<div class=\"scroll\"><table><tbody>");
@@ -563,9 +562,9 @@ public final class ReportPage {
         out.append("</tbody></table></div>");
         long recovery = run.results().path("availability").path("recoveryMillis").asLong(-1);
         if (recovery >= 0) {
-            out.append("<p class=\"small muted\">First success ");
+            out.append("<p class=\"small muted\">The first success came ");
             out.append(String.format(Locale.ROOT, "%.2f s", recovery / 1e3));
-            out.append(" after the last heal.</p>");
+            out.append(" after the last fault was healed.</p>");
         }
     }
 

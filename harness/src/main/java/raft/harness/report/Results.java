@@ -16,7 +16,7 @@ import java.util.Map;
  * @param verdict {@link Outcome#label}
  * @param operations number of client operations that were started
  * @param seconds from the first operation to the end of the final reads
- * @param secondsToFirstOperation from the start of the harness's JVM; -1 if there was no operation
+ * @param secondsToFirstOperation from the start of the harness's JVM; -1 if unknown
  * @param run the run's folder
  * @param system name and version of the system under test, for example "etcd 3.5.16"; if the
  *     version is unknown, the name of the image or null
@@ -28,7 +28,8 @@ import java.util.Map;
  * @param brokenRules broken rules other than linearizability, with their times
  * @param linearizability the checker's own verdict, before the gates are applied: "valid",
  *     "violation", "unknown" or "not-checked"
- * @param counts number of history events by operation, then by type (invoke, ok, fail, info)
+ * @param counts number of history events by kind of operation, then by type (invoke, ok, fail,
+ *     info)
  * @param errors how often each error occurred
  * @param repeat the command that repeats the run
  */

@@ -136,15 +136,27 @@ final class Situation {
             if (!unheard.isEmpty()) {
                 return fault.kind()
                         + (unheard.equals(unreached)
-                                ? " had cut it off from " + list(unheard)
-                                : " had dropped all messages to it from " + list(unheard))
+                                ? " had cut " + node + " off from " + list(unheard)
+                                : " had dropped all messages from " + list(unheard) + " to " + node)
                         + since;
             }
             if (!unreached.isEmpty()) {
-                return fault.kind() + " had dropped all its messages to " + list(unreached) + since;
+                return fault.kind()
+                        + " had dropped all messages from "
+                        + node
+                        + " to "
+                        + list(unreached)
+                        + since;
             }
             if (!effect.holds(node).isEmpty()) {
-                return fault.kind() + " had " + effect.holds(node) + " it " + lasted + " earlier";
+                return fault.kind()
+                        + " had "
+                        + effect.holds(node)
+                        + " "
+                        + node
+                        + " "
+                        + lasted
+                        + " earlier";
             }
         }
         return "";

@@ -19,15 +19,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests the client of another system before a run, so that the client's bugs are not blamed on the
- * system.
+ * Tests the client of a third-party system before a run, so that the client's bugs are not blamed
+ * on the system.
  *
  * <p>The test takes about three seconds. It uses its own keys and leaves no trace in the history.
  * It finds the mistakes that look like a bug of the system: a write that is reported as failed but
  * takes effect, a compare-and-set that is not atomic, and values that change in transit.
  */
 final class ClientSelfTest {
-    /** Workloads use only lower keys. */
+    /** The lowest key of this test. Workloads use only lower keys. */
     private static final long FIRST_KEY = 1_000_000;
 
     /**
@@ -71,7 +71,7 @@ final class ClientSelfTest {
     }
 
     /**
-     * Runs the test on a cluster without faults.
+     * Runs the test. No fault may be active when it starts.
      *
      * @param functions the operations of the workload
      * @return what the client did wrong, as one sentence; "" if nothing

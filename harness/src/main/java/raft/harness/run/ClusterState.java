@@ -71,8 +71,8 @@ final class ClusterState {
     }
 
     /**
-     * Returns whether a fault that needs the leader must wait until a leader is known. Nodes that
-     * report no terms never report a leader, so the fault does not wait for them.
+     * Returns whether a fault that needs the leader must wait until a leader is known. If the nodes
+     * report no terms, they never report a leader either, so the fault does not wait.
      */
     boolean awaitsLeader() {
         return leader == null && (seesTerms() || !wasObserved);
@@ -120,8 +120,8 @@ final class ClusterState {
     // ---- Events ----
 
     /**
-     * Returns the current value that a trigger watches: a term or a count. Pass it to {@link
-     * #happened} later.
+     * Returns the current term or count if the trigger waits for one to grow, otherwise 0. Pass the
+     * result to {@link #happened} later.
      */
     long mark(Trigger trigger) {
         return switch (trigger) {
@@ -191,7 +191,7 @@ final class ClusterState {
         }
     }
 
-    /** Counts the new lines of the nodes' logs that match a {@code log-line} trigger. */
+    /** Counts the new lines of the nodes' log output that match a {@code log-line} trigger. */
     void logged(List<String> lines) {
         lineCounts.replaceAll(
                 (text, count) ->
@@ -229,8 +229,8 @@ final class ClusterState {
     }
 
     /**
-     * Returns whether a node answers, follows the leader of the current term, and knows everything
-     * that was committed when it came back after a fault.
+     * Returns whether a node answers, follows the leader of the current term, and has reached the
+     * commit index that the cluster had when the node returned after a fault.
      */
     private boolean hasCaughtUp(NodeStatus node) {
         boolean follows =

@@ -47,8 +47,8 @@ import java.util.stream.Stream;
  * the cluster receives it, and a completion after the answer has arrived. So the recorded interval
  * of an operation always contains its real interval.
  *
- * <p>The loop never sleeps and reads no clock of its own. {@link Cluster#poll} does both, so the
- * same loop also runs on a simulated cluster in virtual time.
+ * <p>The loop neither sleeps nor reads a clock itself. {@link Cluster#poll} does both, so the same
+ * loop also runs on a simulated cluster in virtual time.
  *
  * <p>The phases are: the workload with faults, healing all faults, a final read of every key, and a
  * comparison of the nodes' states. The final reads are repeated until they succeed or the time is
@@ -75,8 +75,8 @@ public final class Interpreter {
     private static final long POSTPONE_STEP_MILLIS = 20;
 
     /**
-     * Some faults are healed only after an event, such as an election. This is how long such a
-     * fault waits for the event after its planned end. The wait restarts whenever another fault is
+     * Some faults are healed only after an event, such as an election. After its planned end, such
+     * a fault waits at most this long for the event. The wait restarts whenever another fault is
      * injected or healed.
      */
     private static final long UNTIL_PATIENCE_MILLIS = 10_000;
@@ -107,7 +107,7 @@ public final class Interpreter {
 
         /**
          * Returns the lines that the nodes have logged since the last call. This is called only if
-         * a fault waits for a log line.
+         * the plan has a {@code log-line} trigger.
          */
         default List<String> newLogLines() throws IOException {
             throw new UnsupportedOperationException("this run does not record the nodes' logs");
@@ -169,8 +169,8 @@ public final class Interpreter {
     private final Map<Long, ActiveFault> resolvedFaults = new HashMap<>();
 
     /**
-     * The delay of all remaining faults and of the end of the workload. It grows while the cluster
-     * is not ready for the next fault.
+     * How far the remaining faults and the end of the workload are postponed. This time grows while
+     * the cluster is not ready for the next fault.
      */
     private long postponedMillis;
 
@@ -286,8 +286,8 @@ public final class Interpreter {
      * Heals every fault before the final reads.
      *
      * <p>Membership faults are healed last, because that needs a working cluster. Some heals can
-     * only be proven by the nodes' answers. If another fault prevented those answers, the heal is
-     * requested again.
+     * only be proven by the nodes' answers to status requests. If another fault prevented those
+     * answers, the heal is requested again.
      */
     private void endFaults() throws InterruptedException {
         record.neverStarted(Stream.concat(waiting.stream(), armed.keySet().stream()).toList());
@@ -309,11 +309,11 @@ public final class Interpreter {
     }
 
     /**
-     * Returns whether only the nodes' answers can prove that this fault is gone.
+     * Returns whether only the nodes' answers to status requests can prove that this fault is gone.
      *
-     * <p>Another fault can prevent these answers. A frozen node does not report its clock. Without
-     * a leader, nodes do not report the members, and no log is repaired. A node that stopped after
-     * a failed sync does not start while its disk is full.
+     * <p>Another fault can prevent these answers. For example, a frozen node does not report its
+     * clock. Without a leader, nodes do not report the members, and no log is repaired. A node that
+     * stopped after a failed sync does not start while its disk is full.
      */
     private boolean isProvenByAnswers(PlannedFault fault) {
         FaultAction action = activeFault(fault.id()).action();
@@ -482,7 +482,7 @@ public final class Interpreter {
 
     // ---- Faults ----
 
-    /** Starts and ends the faults that are due. Returns when to check again. */
+    /** Starts and ends the faults that are due. Returns the time at which to check again. */
     private long faults() {
         long nowMillis = now() / 1_000_000;
         postpone(nowMillis);
@@ -538,7 +538,7 @@ public final class Interpreter {
                         .anyMatch(id -> endMillis.getOrDefault(id, Long.MAX_VALUE) <= nowMillis);
     }
 
-    /** Returns when the next fault begins, or a time that never comes. */
+    /** Returns the start time of the next fault, or a time in the far future if none is left. */
     private long nextStartMillis() {
         return waiting.isEmpty()
                 ? Long.MAX_VALUE / 1_000_000
@@ -719,8 +719,8 @@ public final class Interpreter {
     // ---- Looking at the nodes ----
 
     /**
-     * Requests the nodes' status and reports progress, each at its interval. Returns when to call
-     * this again.
+     * Requests the nodes' status and reports progress, each at its interval. Returns the time at
+     * which to call this method again.
      */
     private long look() {
         if (!observing && now() >= nextObserveNanos) {

@@ -109,7 +109,7 @@ public final class TestRun {
     private double secondsToFirstOperation = -1;
     private String version = "";
 
-    /** When the workload began, on the clock of {@link Judgment#millis}. */
+    /** When the workload began, on the clock of {@link Cluster#utcMillis}. */
     private long startMillis;
 
     private TestRun(
@@ -194,7 +194,7 @@ public final class TestRun {
      *     reported which faults it supports
      * @param root the folder of all runs, usually histories/
      * @param progress receives one line of text at a time
-     * @param stopRequested true ends the run early
+     * @param stopRequested returns true if the run should end early
      * @return the results, also saved as results.json if possible
      * @throws IOException if the run's folder cannot be created
      */
@@ -534,8 +534,7 @@ public final class TestRun {
             judgments.add(states.judgment());
         }
         if (parameters.cluster().equals(PROGRAMS)) {
-            // A stuck cluster is a violation. A cluster with damaged disks may have to stop, but no
-            // fault damages the disks of programs.
+            // The lab never damages the disks of programs, so a stuck cluster is a violation.
             judgments.add(record.liveness());
             return; // No need to search the logs: the cluster has reported the crashes.
         }

@@ -33,8 +33,8 @@ final class TransitionWatch implements AutoCloseable {
     private long newestCommitIndex;
 
     /**
-     * Time of the last request whose answer has been processed. The changes in the next answer
-     * happened after this time.
+     * The start time of the last processed poll of the nodes. The next poll returns only changes
+     * that happened later.
      */
     private long takenNanos;
 
@@ -54,7 +54,7 @@ final class TransitionWatch implements AutoCloseable {
     /**
      * Processes the changes that have arrived, and requests the next ones. Never blocks.
      *
-     * @param nowNanos since the workload began
+     * @param nowNanos time since the workload began
      */
     void look(RunRecord record, long nowNanos) throws IOException {
         if (asked.isDone()) {

@@ -36,8 +36,7 @@ public final class ShardFolders implements AutoCloseable {
     /**
      * Returns all folders that contain a file with this name, sorted by folder name.
      *
-     * @throws IllegalArgumentException with a sentence for the user if one of the given folders or
-     *     logs has no such file
+     * @throws IllegalArgumentException if one of the given folders or logs has no such file
      */
     public List<Path> with(String fileName) throws IOException {
         List<Path> found = new ArrayList<>();
@@ -89,11 +88,11 @@ public final class ShardFolders implements AutoCloseable {
     }
 
     /**
-     * Checks that two folders are parts of the same search.
+     * Checks that two folders hold shards that ran with the same options.
      *
      * @param options options of the first folder, without the shard's number
      * @param others options of the other folder
-     * @throws IllegalArgumentException with a sentence for the user if the options differ
+     * @throws IllegalArgumentException if the options differ
      */
     public static void checkSame(Path one, Object options, Path other, Object others) {
         JsonNode mine = JsonMapper.shared().valueToTree(options);

@@ -31,8 +31,8 @@ public final class Minimiser {
 
     /**
      * @param failure the original failure. The minimised run must break the same rule. If the
-     *     original run failed before the final liveness check, the minimised run must too, because
-     *     the shell cannot step through that check.
+     *     original failed before the final liveness check, the minimised run must too, because the
+     *     shell cannot step through that check.
      * @param seconds maximum real time to spend
      * @param progress receives each smaller scenario that still fails
      */
@@ -65,7 +65,7 @@ public final class Minimiser {
         Scenario small = shorterRun(cutBehind(scripted(scenario)));
         small = attempt(small, small.with(small.options().calm()));
         for (UnaryOperator<SimOptions> calming : SimOptions.calmings()) {
-            // A disturbance that an earlier step removed stays removed.
+            // Try to remove each kind of disturbance on its own.
             small = attempt(small, small.with(calming.apply(small.options())));
         }
         small = fewerKeysAndProcesses(small);

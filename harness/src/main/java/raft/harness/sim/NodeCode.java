@@ -30,12 +30,11 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * The code of the node that a simulated cluster runs: the correct code, or a variant with one
- * source edit that is compiled in memory.
+ * The code of the node that a simulated cluster runs: our correct node, a variant of our node, or
+ * the user's program. A variant has one source edit and is compiled in memory.
  *
- * <p>Each variant has its own class loader. That loader also loads the simulator's {@code world}
- * package again, because that package uses the node's classes. The correct node's classes are not
- * affected.
+ * <p>Each variant has its own class loader. It loads the node's classes and the harness packages
+ * that use them, such as {@code sim.world}. The correct node's classes are not affected.
  */
 public final class NodeCode {
     private static final String WORLD_PACKAGE = "raft.harness.sim.world.";
@@ -61,7 +60,7 @@ public final class NodeCode {
     private final @Nullable Plant plant;
     private final boolean runsElsewhere;
 
-    /** The planted bug and its sources, so that another JVM can build the same variant. */
+    /** The planted bug and the node's sources, so that another JVM can build the same variant. */
     record Plant(PlantedBug bug, Path sourceRoot, BooleanSupplier isLoaded) {}
 
     private NodeCode(Function<SimOptions, SimulatedCluster> starter, @Nullable Plant plant) {
@@ -113,7 +112,7 @@ public final class NodeCode {
         return plant;
     }
 
-    /** Returns the same node, but with a wrapper around each cluster. */
+    /** Returns a copy that applies {@code wrapper} to each cluster that it starts. */
     public NodeCode around(UnaryOperator<SimulatedCluster> wrapper) {
         return new NodeCode(options -> wrapper.apply(start(options)), plant, runsElsewhere);
     }

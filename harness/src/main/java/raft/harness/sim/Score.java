@@ -21,17 +21,17 @@ import java.util.function.Consumer;
 /**
  * Measures the detection score: how many planted bugs the simulator finds.
  *
- * <p>Each planted bug runs with one seed after another until it is detected or the seeds or the
- * time run out. Benign edits, which keep the node correct, also run with many seeds; detecting one
- * of them is a false alarm. "Edit" means a planted bug or a benign edit.
+ * <p>Each planted bug runs with one seed after another until it is detected or a limit is reached.
+ * Benign edits, which keep the node correct, also run with many seeds; detecting one of them is a
+ * false alarm. "Edit" means a planted bug or a benign edit.
  */
 public final class Score {
     private static final long RUN_MILLIS = 60_000;
 
-    /** Number of seeds between two comparisons with the correct node, see {@link Service}. */
+    /** Number of seeds between two comparisons of waiting times, see {@link Service}. */
     private static final int COMPARED_EVERY_SEEDS = 100;
 
-    /** After this many seeds, every class that the simulator uses has been loaded. */
+    /** If the edited class is not loaded after this many seeds, the simulator does not use it. */
     private static final int LOADED_AFTER_SEEDS = 20;
 
     /**

@@ -11,10 +11,10 @@ import java.util.function.UnaryOperator;
  *
  * @param seed seed of all random numbers
  * @param nodeCount number of members, 1 to 9
- * @param electionTimeoutNanos as in the node's configuration
- * @param heartbeatNanos as in the node's configuration
- * @param appendBytesMax as in the node's configuration
- * @param inflightAppendsMax as in the node's configuration
+ * @param electionTimeoutNanos see {@code RaftConfig}
+ * @param heartbeatNanos see {@code RaftConfig}
+ * @param appendBytesMax see {@code RaftConfig.Limits}
+ * @param inflightAppendsMax see {@code RaftConfig.Limits}
  * @param upkeep snapshots, leases and actions of operators
  */
 public record SimOptions(
@@ -53,8 +53,8 @@ public record SimOptions(
      * @param slowPermille share of slow fsyncs
      * @param slowMaxNanos maximum duration of a slow fsync
      * @param powerLossPercent share of kills that also lose unsynced data
-     * @param rotPercent share of restarts at which one bit of an old, synced record is flipped, as
-     *     long as a majority of the logs stays intact
+     * @param rotPercent share of restarts that flip one bit of an old, synced record. A majority of
+     *     the logs always stays intact
      * @param segmentBytes size of the log's segments
      */
     public record Disk(
@@ -69,8 +69,8 @@ public record SimOptions(
     /**
      * A node's process and clock.
      *
-     * @param hiccupPermille share of events after which the process stops for a while
-     * @param hiccupMaxNanos maximum duration of such a stop
+     * @param hiccupPermille share of event loop turns after which the process hangs briefly
+     * @param hiccupMaxNanos maximum duration of such a hang
      * @param driftPpmMax how much faster or slower a node's clock may run, in millionths
      */
     public record Process(int hiccupPermille, long hiccupMaxNanos, int driftPpmMax) {}
@@ -86,10 +86,10 @@ public record SimOptions(
      * @param loneNanos mean time between two requests of {@code LoneClient}, which sends requests
      *     that no workload sends; 0 for none
      * @param sessionCountMax number of client sessions that the store keeps
-     * @param snapshotLogBytes as in the node's configuration
-     * @param chunkBytes as in the node's configuration
-     * @param leaseDriftPercent as in the node's configuration; -1 turns leases off. If leases are
-     *     on, some reads use them
+     * @param snapshotLogBytes see {@code RaftConfig.Limits}
+     * @param chunkBytes see {@code RaftConfig.Limits}
+     * @param leaseDriftPercent see {@code RaftConfig}; -1 turns leases off. If leases are on, some
+     *     reads use them
      */
     public record Upkeep(
             int spareCount,
@@ -143,8 +143,8 @@ public record SimOptions(
      * Picks from the seed which disturbances (such as lost messages or slow fsyncs) are on, and how
      * strong they are.
      *
-     * <p>Both vary from run to run, because some bugs need many slight disturbances and others need
-     * a single severe one.
+     * <p>The mix varies from run to run, because some bugs need many slight disturbances and others
+     * need a single severe one.
      */
     public static SimOptions swarm(long seed) {
         Draw draw = new Draw(seed);
@@ -216,8 +216,8 @@ public record SimOptions(
      * If leases are on, makes clocks drift nearly as far apart as the leases tolerate, and lets
      * operators act often.
      *
-     * <p>With less drift, a bug in the leases would hardly ever show. And leases fail most easily
-     * when leadership is transferred.
+     * <p>With less drift, a bug in the leases would hardly ever show. Operators transfer
+     * leadership, and leases fail most easily during a transfer.
      */
     private SimOptions testingLeases(int driftPercent) {
         if (upkeep.leaseDriftPercent < 0) {
@@ -293,7 +293,7 @@ public record SimOptions(
                 + electionTimeoutNanos / MILLI
                 + " ms; message delay up to "
                 + network.maxNanos / MICRO
-                + " us, slow "
+                + " us, slow messages "
                 + network.slowPermille
                 + "/1000 (up to "
                 + network.slowMaxNanos / MILLI
@@ -303,7 +303,7 @@ public record SimOptions(
                 + network.duplicatePermille
                 + "/1000; fsync up to "
                 + disk.fsyncMaxNanos / MILLI
-                + " ms, slow "
+                + " ms, slow fsyncs "
                 + disk.slowPermille
                 + "/1000 (up to "
                 + disk.slowMaxNanos / MILLI
@@ -311,7 +311,7 @@ public record SimOptions(
                 + disk.powerLossPercent
                 + " % of kills, bit rot in "
                 + disk.rotPercent
-                + " % of restarts; hiccups "
+                + " % of restarts; process hangs "
                 + process.hiccupPermille
                 + "/1000 (up to "
                 + process.hiccupMaxNanos / MILLI
@@ -329,7 +329,7 @@ public record SimOptions(
                 + upkeep.sessionCountMax
                 + " sessions, snapshots every "
                 + upkeep.snapshotLogBytes
-                + " B"
+                + " B of log"
                 + (upkeep.leaseDriftPercent < 0 ? "" : ", leases");
     }
 

@@ -7,7 +7,7 @@ package raft.harness.sim;
  * those runs prove little.
  */
 public enum Sometimes {
-    ELECTION_WITHOUT_WINNER("a candidate's election ended without a winner"),
+    ELECTION_WITHOUT_WINNER("a candidate's election timed out"),
     VOTE_REFUSED_TO_STALE_LOG("a candidate with a stale log was refused"),
     VOTE_REPLY_OF_EARLIER_TERM("a candidate received a vote from an earlier term"),
     TWO_LEADERS("two nodes led at once, in different terms"),
@@ -17,14 +17,14 @@ public enum Sometimes {
     REJECTED_OF_EARLIER_TERM("a leader received a rejection from an earlier term"),
     HEARTBEAT_REPLY_OF_EARLIER_TERM("a leader received a heartbeat reply from an earlier term"),
     APPEND_OF_EARLIER_TERM("a node received entries from a deposed leader"),
-    APPEND_OVERTAKEN("entries arrived after later ones of the same leader"),
+    APPEND_OVERTAKEN("entries from one leader arrived out of order"),
     SUFFIX_TRUNCATED("a follower removed entries that conflicted with its leader's log"),
     LONG_SUFFIX_TRUNCATED("a node truncated ten entries or more at once"),
     EARLIER_TERM_COMMITTED("a leader committed an entry from an earlier term (Figure 8)"),
     ENTRIES_IN_FLIGHT_AT_ONCE("several messages with entries were in flight to one follower"),
     FSYNC_OUTLIVED_TERM("a node's term changed during an fsync"),
     COMMIT_BEFORE_OWN_FSYNC("a leader committed before its own disk had the entry"),
-    READ_BEFORE_OWN_COMMIT("a new leader was asked to read before its first commit"),
+    READ_BEFORE_OWN_COMMIT("a new leader received a read before its first commit"),
     POWER_LOST_UNSYNCED("a power loss destroyed unsynced writes"),
     WRITE_TORN("a power loss left part of a write"),
     LOG_REPAIRED("a node that had lost acknowledged entries was repaired by the others"),
@@ -41,22 +41,22 @@ public enum Sometimes {
     VOTER_REMOVED("a voter was removed"),
     LEADER_REMOVED("the leader was removed"),
     DISK_LOST_BEFORE_REMOVAL("a member lost its disk, and was removed because of that"),
-    NODE_REPLACED("a node was removed, lost all that it had, and joined again"),
-    CONFIGURATION_CUT_OFF("a node truncated a membership change"),
+    NODE_REPLACED("a node was removed, lost all its data, and joined again"),
+    CONFIGURATION_CUT_OFF("a node removed a membership change from its log"),
     READ_BY_LEASE("a leader used its lease to serve a read"),
     READ_BY_FOLLOWER("a follower served a read"),
     LEASE_OUTLIVED_CONTACT(
             "a leader served a lease read although no majority had answered for half an election"
                     + " timeout"),
-    WRITE_REPEATED_IN_SESSION("a write was repeated in its session"),
-    REQUEST_LATE("a request came when its client no longer waited for it"),
+    WRITE_REPEATED_IN_SESSION("a client retried a write within a session"),
+    REQUEST_LATE("a request arrived after its client had given up"),
     SNAPSHOT_OVERTAKEN("a received snapshot was outdated before the node could install it"),
-    SNAPSHOT_TAKEN_AND_RECEIVED("a node received a snapshot with the same index as its own"),
+    SNAPSHOT_TAKEN_AND_RECEIVED("a node took one snapshot and received another of the same index"),
     SEGMENT_REPLACED("a new log segment replaced an empty one"),
     READ_TAKEN_BEFORE_OLDER_NEWS(
             "after a pause, a leader handled a read before it saw the new term"),
     TAKEOVER_ASKED_LATE(
-            "a node was asked to take over after its leader had cancelled the transfer"),
+            "a TimeoutNow arrived after the leader had cancelled the leadership transfer"),
     LEADERSHIP_HANDED_OVER("leadership was handed over");
 
     private final String words;

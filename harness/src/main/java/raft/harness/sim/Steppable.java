@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * A simulated cluster that can be inspected and changed between two events. Time travel is built on
- * it. The cluster is deterministic: if the same calls are made at the same points, the run is the
- * same.
+ * it. Each node is either our own Raft node or a user's program. The cluster is deterministic: if
+ * the same calls are made at the same points, the run is the same.
  */
 public interface Steppable extends SimulatedCluster {
     /** Kinds of events. The kind determines how a user can change a pending one. */
@@ -30,8 +30,8 @@ public interface Steppable extends SimulatedCluster {
      * @param timeNanos when it happens, in virtual time
      * @param node where it happens; null if it does not concern a single node
      * @param from the sender if this is a message, otherwise null
-     * @param cause number of the event that caused this one. Events are numbered from 1 as they
-     *     happen; 0 means a cause outside the simulation
+     * @param cause the event that caused this one, as its position in the order of execution (from
+     *     1); 0 if no event caused it
      * @param what description in words
      */
     record Occurrence(
@@ -92,8 +92,8 @@ public interface Steppable extends SimulatedCluster {
 
     /**
      * Runs events until their total number since the start reaches {@code eventCount}. It stops
-     * early if there are no more events or a rule breaks. This is faster than {@link #step},
-     * because events are not described.
+     * early if there are no more events or the run has a violation. This is faster than {@link
+     * #step}, because events are not described.
      *
      * @return whether the number was reached
      */
@@ -122,7 +122,7 @@ public interface Steppable extends SimulatedCluster {
      * Runs a pending event now instead of later. For a timer, the node's clock jumps forward to the
      * timer's deadline.
      *
-     * @return false if there is no pending event with this number
+     * @return false if there is no pending event with this sequence number
      */
     boolean hasten(long sequence);
 
@@ -139,7 +139,7 @@ public interface Steppable extends SimulatedCluster {
     boolean delay(long sequence, long nanos);
 
     /**
-     * Makes a pending fsync fail. The node stops, and its unsynced data is lost.
+     * Makes a pending fsync fail. The node stops, and its unsynced data may be lost.
      *
      * @param faultId id for the new fault; the node stays down until this fault is healed
      */

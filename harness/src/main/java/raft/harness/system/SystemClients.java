@@ -9,8 +9,8 @@ import java.io.IOException;
  * operation in progress.
  *
  * <p>Every invocation must end with exactly one {@code Completion.Operation}; {@code
- * cluster.Outcomes} decides whether its type is OK, FAIL or INFO. A client must not repeat a
- * request that may have taken effect, unless {@link Invocation#retry} allows it.
+ * cluster.Outcomes} decides whether its type is OK, FAIL or INFO (outcome unknown). A client must
+ * not repeat a request that may have taken effect, unless {@link Invocation#retry} allows it.
  */
 public interface SystemClients extends AutoCloseable {
     /**

@@ -21,13 +21,13 @@ import java.util.function.LongSupplier;
  * calls {@link #configure}.
  *
  * <p>The harness treats all systems alike. It stops a node with SIGTERM, kills it with SIGKILL, and
- * pauses it with the freezer of cgroups. To restart a node, it starts the same container with the
- * same data. To wipe a node's data, it deletes everything in {@value Placement#DATA_FOLDER}.
- * Packets are dropped in the node's network namespace, without the system's help. The system's log
- * is its standard output and standard error.
+ * pauses it with the cgroup freezer. To restart a node, it starts the same container with the same
+ * data. To wipe a node's data, it deletes everything in {@value Placement#DATA_FOLDER}. Packets are
+ * dropped in the node's network namespace, without the system's help. The system's log is its
+ * standard output and standard error.
  *
- * <p>The process runs without root and without capabilities. Its file system is read-only except
- * {@value Placement#DATA_FOLDER} and /tmp.
+ * <p>A node's process runs without root and without capabilities. Its file system is read-only
+ * except {@value Placement#DATA_FOLDER} and /tmp.
  */
 public interface SystemUnderTest {
     /** Name of the system in reports and in the files of a run. */
@@ -105,7 +105,7 @@ public interface SystemUnderTest {
 
     /**
      * Returns "" if {@link #status} reports which node leads. Otherwise returns a short sentence
-     * that says why not, and the harness leaves out faults that target the leader.
+     * that says why not. The harness then leaves out faults that target the leader.
      */
     default String whyNoLeader() {
         return "";

@@ -83,11 +83,11 @@ public final class Workloads {
     /**
      * A workload that the user chose on the command line.
      *
-     * @param name its name in the catalogue
+     * @param name the workload's name, without options
      * @param text what the user typed: the name and any options
      */
     public record Spec(String name, String text, WorkloadOptions options) {
-        /** Creates the workload. The same arguments always give the same operations. */
+        /** Creates the workload. The seed decides all its random choices. */
         public Workload make(long seed, int concurrency, double ratePerSecond) {
             if (!(ratePerSecond > 0)) {
                 throw new IllegalArgumentException("the rate must be positive");
@@ -349,7 +349,7 @@ public final class Workloads {
         }
 
         /**
-         * Reserves a third of the threads for reads. When a leader is cut off, every thread that
+         * Reserves a third of the clients for reads. When a leader is cut off, every client that
          * writes to it blocks. Without readers, no client would be left to detect stale reads from
          * that leader.
          */

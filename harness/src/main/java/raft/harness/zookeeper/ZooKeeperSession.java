@@ -161,9 +161,8 @@ final class ZooKeeperSession implements BlockingClients.Session {
      *
      * <p>The checker treats a failed comparison as a read. So this method always reads
      * linearizably, regardless of the {@code reads} option. If another client writes between the
-     * read and the write, that client may have written the expected value. In that case, this
-     * method reports only that the operation had no effect ({@link Ending#REFUSED}), not that the
-     * comparison failed.
+     * read and the write, this method reports {@link Ending#REFUSED} (no effect). It cannot report
+     * a failed comparison, because the other client may have written the expected value.
      */
     @Override
     public boolean cas(String key, @Nullable String expected, String next) throws Exception {
@@ -188,7 +187,7 @@ final class ZooKeeperSession implements BlockingClients.Session {
         }
     }
 
-    /** Fails if there is no connection: the library would keep the request and send it later. */
+    /** Fails if not connected. Otherwise the library would queue the request and send it later. */
     private void checkConnected() throws RequestException {
         if (!client.getState().isConnected()) {
             throw new RequestException(Ending.NOT_CONNECTED, "connection lost earlier");

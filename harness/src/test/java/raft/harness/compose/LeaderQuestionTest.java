@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The shell commands in these tests recognise a node by its port. */
+/** Tests how the lab asks nodes whether they lead. The shell commands tell nodes apart by port. */
 final class LeaderQuestionTest {
     @TempDir private Path folder;
     private final HttpClient http = HttpClient.newHttpClient();

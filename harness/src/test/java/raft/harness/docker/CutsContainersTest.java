@@ -73,9 +73,9 @@ final class CutsContainersTest {
         assertThat(cut.outcome().status()).as("%s", cut.outcome()).isEqualTo(Status.INSTALLED);
         assertThat(cut.outcome().evidence())
                 .contains(
-                        "IPv4 probes arrived and were dropped by the firewall on"
+                        "links where the firewall dropped IPv4 probes:"
                                 + " n1->n2, n1->n3, n2->n1, n3->n1",
-                        "IPv4 probes arrived and passed on n2->n3, n3->n2");
+                        "links where IPv4 probes passed the firewall: n2->n3, n3->n2");
         assertDelivered(Set.of(new Link("n2", "n3"), new Link("n3", "n2")));
         assertThat(cluster.connect("n1", "n2")).isEqualTo("failed");
         assertThat(cluster.connect("n2", "n3")).isEqualTo("connected");
@@ -83,7 +83,7 @@ final class CutsContainersTest {
         FaultOutcome healed = cluster.heal(cut);
         assertThat(healed.status()).as("%s", healed).isEqualTo(Status.INSTALLED);
         assertThat(healed.evidence())
-                .contains("IPv4 probes arrived and were dropped by the firewall on no link");
+                .contains("links where the firewall dropped IPv4 probes: none");
         assertDelivered(cluster.allLinks());
         assertThat(cluster.connect("n1", "n2")).isEqualTo("connected");
     }
@@ -93,7 +93,7 @@ final class CutsContainersTest {
         Injected cut = cluster.inject(new Cut(List.of(N1_TO_N2)));
         assertThat(cut.outcome().status()).as("%s", cut.outcome()).isEqualTo(Status.INSTALLED);
         assertThat(cut.outcome().evidence())
-                .contains("IPv4 probes arrived and were dropped by the firewall on n1->n2");
+                .contains("links where the firewall dropped IPv4 probes: n1->n2");
         assertDelivered(cluster.allLinksBut(N1_TO_N2));
 
         assertThat(cluster.heal(cut).status()).isEqualTo(Status.INSTALLED);
@@ -110,7 +110,7 @@ final class CutsContainersTest {
         FaultOutcome healed = cluster.heal(first);
         assertThat(healed.status()).as("%s", healed).isEqualTo(Status.INSTALLED);
         assertThat(healed.evidence())
-                .contains("IPv4 probes arrived and were dropped by the firewall on n1->n2, n2->n1");
+                .contains("links where the firewall dropped IPv4 probes: n1->n2, n2->n1");
         assertDelivered(cluster.allLinksBut(N1_TO_N2, N2_TO_N1));
 
         assertThat(cluster.heal(second).status()).isEqualTo(Status.INSTALLED);

@@ -265,8 +265,8 @@ final class FaultCatalogueContainersTest {
         if (late != null) {
             assertThat(late.outcome().evidence()).allMatch(words -> words.contains(" 0 arrived"));
             assertProven(cluster.heal(late));
-            // The proof of the long delay was that no probe arrived within a second. With this
-            // shorter delay, some probes do. So the proof must wait until all probes have arrived.
+            // A long delay is proven if no probe arrives within a second. This shorter delay lets
+            // some probes arrive that soon, so the lab must wait for all of them instead.
             var shorter = new FaultAction.PacketDelay(List.of(new Link("n1", "n2")), 1_400, 700);
             assertProven(cluster.heal(Objects.requireNonNull(injectPackets(shorter))));
         }
@@ -336,7 +336,7 @@ final class FaultCatalogueContainersTest {
         Injected corrupted =
                 injectPackets(new FaultAction.PacketCorruption(List.of(new Link("n1", "n2")), 20));
         if (corrupted != null) {
-            // The proof's probes are corrupted too, about a fifth of them.
+            // The lab sent probe packets to prove the fault. About a fifth were corrupted.
             assertThat(checksumErrors("n2") - before).isGreaterThanOrEqualTo(5);
             assertProven(cluster.heal(corrupted));
         }
@@ -458,7 +458,7 @@ final class FaultCatalogueContainersTest {
     void flippedBitIsReadBack() throws Exception {
         Injected flip = cluster.inject(new FaultAction.BitFlip(N1));
         assertProven(flip.outcome());
-        // Another test may have left zeros in the middle of the log.
+        // The byte may have been 0x00, because another test writes zeros into the log.
         assertThat(flip.outcome().evidence().getFirst())
                 .matches(
                         "n1 has a flipped bit: byte \\d+ of wal-1.log was"
@@ -498,7 +498,7 @@ final class FaultCatalogueContainersTest {
         Injected second = cluster.inject(new FaultAction.MissingLog(List.of("n2")));
         assertThat(second.outcome().status()).isEqualTo(Status.SKIPPED);
         assertThat(second.outcome().evidence())
-                .containsExactly("n2 is left alone: a majority of the logs must stay intact");
+                .containsExactly("n2 was skipped: a majority of the logs must stay intact");
         assertProven(cluster.heal(kill));
         assertProven(cluster.inject(new FaultAction.MissingLog(List.of("n2"))).outcome());
     }
@@ -527,7 +527,7 @@ final class FaultCatalogueContainersTest {
         assertProven(cluster.heal(cpu));
     }
 
-    // ---- Several families at once ----
+    // ---- Several kinds of faults at once ----
 
     @Test
     void faultsOfSeveralFamiliesOverlapOnOneNode() throws Exception {

@@ -118,7 +118,8 @@ final class LeavingsContainersTest {
                     .startsWith("t");
             // Count before the kill. After it, any test that starts a cluster may remove the
             // objects.
-            assertThat(objectsOf(dead)).hasSize(2 * 4 + 1); // pods, volumes, network
+            // Each of the two nodes has two containers and two volumes. They share one network.
+            assertThat(objectsOf(dead)).hasSize(2 * 4 + 1);
         } finally {
             harness.destroyForcibly().waitFor();
         }

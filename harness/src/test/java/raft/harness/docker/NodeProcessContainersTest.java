@@ -72,7 +72,7 @@ final class NodeProcessContainersTest {
         Injected kill = cluster.inject(new Kill(List.of("n2")));
         assertProven(kill.outcome());
         assertThat(kill.outcome().evidence().getFirst())
-                .contains("n2 process")
+                .contains("n2 (process")
                 .contains("got SIGKILL")
                 .contains("exited with exit code 137")
                 .contains("refuses");

@@ -107,7 +107,7 @@ final class StandInCluster implements AutoCloseable {
         return runId;
     }
 
-    /** Injects a fault with a new number and waits for the outcome. */
+    /** Injects a fault with a new ID and waits for the outcome. */
     Injected inject(FaultAction action) throws InterruptedException {
         ActiveFault fault = new ActiveFault(faults.incrementAndGet(), "test", action);
         cluster.inject(fault);

@@ -25,7 +25,7 @@ final class FindingsTest {
     }
 
     /**
-     * A fault can count as healed although one of its nodes was skipped. For example, a dead node
+     * A fault can count as healed although one node had nothing to heal. For example, a dead node
      * need not be resumed after a pause.
      */
     @ParameterizedTest

@@ -218,7 +218,7 @@ class ProtocolClientsTest {
         ByteBuffer garbage = ByteBuffer.wrap(new byte[] {0, 0, 0, 9, 1, 2, 3, 4, 5, 6, 7, 8, 9});
         ProtocolClients noise = clients(node(_ -> new Step.Raw(garbage)));
         assertThat(run(noise, "write", Value.of(1)))
-                .isEqualTo("INFO 1 connection-lost: A reply has the unknown status 9.");
+                .isEqualTo("INFO 1 connection-lost: A reply has the invalid status 9.");
         ByteBuffer other = ClientCodec.encodeAnswer(99, new Reply.Unknown("?"));
         ProtocolClients wrongId = clients(node(_ -> new Step.Raw(other)));
         assertThat(run(wrongId, "write", Value.of(1)))

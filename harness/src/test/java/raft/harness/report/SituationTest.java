@@ -41,9 +41,9 @@ final class SituationTest {
         assertThat(at(3.4, "n1", fault("cut [n1->n2, n1->n3, n2->n1, n3->n1]", 2, -1)))
                 .isEqualTo(
                         "n2 had replaced n1 as leader 400 ms earlier. n1 did not know, because"
-                                + " fault had cut it off from n2 and n3 for 1.4 s.");
+                                + " fault had cut n1 off from n2 and n3 for 1.4 s.");
         assertThat(at(3.4, "n1", fault("cut [n2->n1]", 2, -1)))
-                .endsWith("fault had dropped all messages to it from n2 for 1.4 s.");
+                .endsWith("fault had dropped all messages from n2 to n1 for 1.4 s.");
         assertThat(at(3.4, "n1", fault("cut [n1->n10]", 2, -1)))
                 .isEqualTo("n2 had replaced n1 as leader 400 ms earlier.");
     }
@@ -90,6 +90,6 @@ final class SituationTest {
     void faultsThatWereOverExplainNothing() {
         assertThat(at(3.4, "n1", fault("pause [n1]", 2, 2.5))).doesNotContain("pause");
         assertThat(at(3.4, "n1", fault("pause [n1]", 2, -1)))
-                .endsWith("n1 did not know, because fault had paused it 1.4 s earlier.");
+                .endsWith("n1 did not know, because fault had paused n1 1.4 s earlier.");
     }
 }

@@ -45,8 +45,8 @@ import java.util.concurrent.Callable;
  * {@code ./raft dev bench checker}: measures how long the checker needs for a history.
  *
  * <p>Each generated history is checked once, without warm-up. The result is the median time of the
- * check over several seeds; generating the history does not count. Recorded histories are measured
- * warm, with JMH.
+ * check over several seeds; generating the history does not count. JMH measures recorded histories
+ * in a warm JVM.
  */
 @Command(
         name = "checker",
@@ -95,7 +95,7 @@ public final class CheckerBench implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Option(names = "--quick", description = "small histories, one seed; takes less than a minute")
+    @Option(names = "--quick", description = "fewer histories, one seed; takes less than a minute")
     private boolean quick;
 
     @Option(
@@ -103,16 +103,17 @@ public final class CheckerBench implements Callable<Integer> {
             paramLabel = "PART",
             split = ",",
             description =
-                    "what to measure: recorded (see --data), porcupine (see --porcupine), unique"
-                            + " (each value is written once), repeated (values may repeat), live"
-                            + " (check while recording); default: all")
+                    "what to measure: recorded (histories from --data), unique (histories in which"
+                        + " no value is written twice), repeated (histories in which values"
+                        + " repeat), live (checking during a test), porcupine (see --porcupine);"
+                        + " default: all")
     private List<String> parts = PARTS;
 
     @Option(
             names = "--concurrency",
             paramLabel = "N",
             split = ",",
-            description = "clients in histories with unique values (default: 5,10,20,50,100)")
+            description = "numbers of clients for '--part unique' (default: 5,10,20,50,100)")
     private List<Integer> concurrencies = List.of(5, 10, 20, 50, 100);
 
     @Option(
@@ -120,14 +121,14 @@ public final class CheckerBench implements Callable<Integer> {
             paramLabel = "N",
             split = ",",
             description =
-                    "operations in histories with unique values (default: 1000 to 1000000;"
+                    "history sizes for '--part unique' (default: 1000,10000,100000,1000000;"
                             + " with --quick: 100000)")
     private List<Integer> counts = List.of();
 
     @Option(
             names = "--seeds",
             paramLabel = "N",
-            description = "seeds per case (default: 5; with --quick: 1)")
+            description = "histories to generate of each kind (default: 5; with --quick: 1)")
     private int seeds;
 
     @Option(
@@ -288,7 +289,7 @@ public final class CheckerBench implements Callable<Integer> {
         return figure;
     }
 
-    /** Returns the error for a verdict that contradicts the case. */
+    /** Returns the exception to throw if a history gets an unexpected verdict. */
     private RuntimeException unexpected(Case one, int seed, History history) {
         if (one.stale() && history.equals(one.history(seed, false))) {
             return new ParameterException(
@@ -309,8 +310,8 @@ public final class CheckerBench implements Callable<Integer> {
     }
 
     /**
-     * Measures the CPU time of checking a history while it is recorded. Computes the resulting load
-     * at {@link #LIVE_RATE} operations per second.
+     * Measures the CPU time of checking a history while it is recorded. Computes the CPU load at
+     * {@link #LIVE_RATE} operations per second.
      */
     private Map<String, Object> live(double crashShare, PrintWriter out) {
         int count = quick ? 100_000 : 1_000_000;
@@ -332,8 +333,8 @@ public final class CheckerBench implements Callable<Integer> {
         out.printf(
                 Locale.ROOT,
                 "live, 10 clients, %d operations, %.0f %% crashed: %.2f us per operation, %.2f %%"
-                        + " of a core at %d/s (aim 20 %%), largest backlog %d operations = %.3f s"
-                        + " (aim 1 s)%n",
+                    + " of a core at %d ops/s (aim 20 %%), largest backlog %d operations = %.3f s"
+                    + " (aim 1 s)%n",
                 count,
                 crashShare * 100,
                 micros,
@@ -371,7 +372,7 @@ public final class CheckerBench implements Callable<Integer> {
         figure.put("allExplainedMillis", explained / 1e3);
         out.printf(
                 Locale.ROOT,
-                "%d recorded histories: %.2f ms together, with explanations %.2f ms%n",
+                "checked %d recorded histories in %.2f ms, with explanations in %.2f ms%n",
                 files.size(),
                 verdicts / 1e3,
                 explained / 1e3);

@@ -31,9 +31,9 @@ import java.util.concurrent.Future;
  * {@code ./raft dev bench node}: compares our node with etcd on the same machine and disk, without
  * containers.
  *
- * <p>The rounds alternate between the two stores, and each store has its own load generator. The
- * first round of each is warm-up. The results are medians, because a busy machine can spoil a
- * single round.
+ * <p>Each store has its own load generator. The stores take turns in rounds of a few seconds, and
+ * the first round is a warm-up. The results are medians, because a busy machine can spoil a single
+ * round.
  */
 @Command(
         name = "node",
@@ -293,7 +293,7 @@ public final class NodeBench implements Callable<Integer> {
                 cell.micros(99.9));
     }
 
-    // ---- A slow follower catches up
+    // ---- A follower catches up after a pause
 
     private void catchUp(Path work) throws Exception {
         long phaseMillis = quick ? 3_000 : 10_000;
@@ -404,7 +404,8 @@ public final class NodeBench implements Callable<Integer> {
                 load.fill(0, keyCount, keyCount, 256, shared(256), LoadGenerator.VALUE_BYTES);
         long bytes = Processes.residentBytes(cluster.process(cluster.leader()));
         say(
-                "%s: with %,d values of 256 bytes, the leader uses %,d MiB of RAM (%,.0f writes/s)",
+                "%s: with %,d values of 256 bytes, the leader uses %,d MiB of RAM (filled at"
+                        + " %,.0f writes/s)",
                 name, keyCount, bytes >> 20, filled.perSecond());
         return bytes;
     }
@@ -413,7 +414,7 @@ public final class NodeBench implements Callable<Integer> {
 
     private void recovery(Path work) throws Exception {
         long walBytes = quick ? WAL_BYTES / 10 : WAL_BYTES;
-        // This part needs a long log, so a high threshold delays snapshots.
+        // This part needs a long log, so it raises the log size that triggers a snapshot.
         // The node keeps this long log in memory, so it needs a larger heap.
         try (RaftCluster ours =
                         ours(

@@ -94,8 +94,8 @@ final class PorcupineBench {
     List<Object> run() throws IOException {
         Map<String, History> hard = new LinkedHashMap<>();
         hard.put("several keys, one with a violation", keys(4, 40));
-        hard.put("the same with fewer keys", keys(1, 3));
-        hard.put("set with remove, 5 % timeouts", one("set", "read", "add", "remove"));
+        hard.put("the same, but smaller", keys(1, 3));
+        hard.put("add and remove, 5 % timeouts", one("set", "read", "add", "remove"));
         hard.put("put and get, 5 % timeouts", one("key-value", "get", "put"));
         List<Object> figures = new ArrayList<>();
         out.printf("%-34s %24s %24s%n", "history", "Porcupine", "ours");
@@ -109,9 +109,9 @@ final class PorcupineBench {
                             "verdict", pair.ours.verdict));
         }
         out.printf(
-                "%nThe columns count the histories that each checker decided, those on%n"
-                        + "which ours was too slow, and those on which the verdicts differ:%n"
-                        + "%-20s %10s %10s %10s %10s%n",
+                "%nThe next table shows how many histories each checker decided.%nToo slow: only"
+                    + " Porcupine decided, or ours took over twice as long + 50 ms.%nDiffer: the"
+                    + " two checkers reached different verdicts.%n%-20s %10s %10s %10s %10s%n",
                 "model", "Porcupine", "ours", "too slow", "differ");
         for (String model : MODELS) {
             figures.add(compared(model));
@@ -257,7 +257,7 @@ final class PorcupineBench {
     /**
      * Returns a history with keys that are hard to check, and one more key with an obvious stale
      * read. On each hard key, 14 clients append concurrently in each round, and the appends take
-     * effect in reverse order.
+     * effect in the reverse order of their invocations.
      */
     private static History keys(int wideCount, int rounds) {
         List<HistoryEvent> events = new ArrayList<>();

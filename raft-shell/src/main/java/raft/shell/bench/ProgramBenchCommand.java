@@ -20,7 +20,7 @@ import java.util.concurrent.Callable;
         header = "Measure the lab's speed with external programs",
         mixinStandardHelpOptions = true,
         description =
-                "Run five copies of a small Python program that send each other messages. Measure"
+                "Run five copies of a small Python program; they exchange messages. Measure"
                         + " messages per second in real time, and steps per second in virtual"
                         + " time. In a step, one copy handles one input.",
         footer = {"Example: raft dev bench program --quick"})

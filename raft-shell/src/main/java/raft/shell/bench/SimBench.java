@@ -29,9 +29,9 @@ import java.util.concurrent.Callable;
         header = "Measure the speed of the simulation",
         mixinStandardHelpOptions = true,
         description =
-                "Measure how many seconds the lab simulates per second on one core (five nodes, 100"
-                        + " operations per second, default faults), and how many random tests it"
-                        + " runs per second.",
+                "Measure how many seconds the lab simulates per real second on one core (five"
+                        + " nodes, 100 operations per second, default faults), and how many random"
+                        + " tests it runs per second.",
         footer = {"Example: raft dev bench sim --quick"})
 public final class SimBench implements Callable<Integer> {
     @Option(names = "--quick", description = "fewer runs; takes one or two minutes")

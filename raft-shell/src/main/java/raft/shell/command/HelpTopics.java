@@ -48,10 +48,11 @@ public final class HelpTopics {
                         "Settings, as in --workload counter:keys=1,hot=80:",
                         "  keys=N       number of keys in use at the same time",
                         "  per-key=N    requests per key before a new key takes its place",
-                        "  reads=N      percentage of reads, not counting clients that only read",
+                        "  reads=N      percentage of reads for clients that write; others only"
+                                + " read",
                         "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",
-                        "  sessions=off lets a retried request apply twice (workload 'retries'"
+                        "  sessions=off do not deduplicate retried requests (workload 'retries'"
                                 + " only)"));
         return lines;
     }
@@ -70,7 +71,7 @@ public final class HelpTopics {
             }
             lines.add(line.toString());
         }
-        lines.add("  You can name a kind, a whole family, 'all' (every family) or 'none'.");
+        lines.add("  'test --faults' takes a list of kinds, recipes or families, 'all' or 'none'.");
         lines.add(
                 "  * marks a kind that runs only if you name it; naming its family is not enough");
         lines.add("  + marks a recipe: a fixed sequence of faults");

@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
-/** A shell command. It runs in a {@link Session}, and usually acts on the session's cluster. */
+/**
+ * A command of the lab's shell. It runs in a {@link Session}, and usually acts on the session's
+ * cluster.
+ */
 @Command(mixinStandardHelpOptions = true, sortOptions = false)
 public abstract class Verb implements Callable<Integer>, InSession {
     private static final Duration LEADER_WAIT = Duration.ofSeconds(5);

@@ -83,8 +83,8 @@ public final class ClientCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "ID=HOST:PORT",
             description =
-                    "the nodes' client addresses, separated by commas; the leader must be among"
-                            + " them")
+                    "the nodes' client addresses, separated by commas; include the leader's"
+                            + " (required)")
     private List<String> endpoints = List.of();
 
     @Option(

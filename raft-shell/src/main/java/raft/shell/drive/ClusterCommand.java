@@ -47,7 +47,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** Verbs that start, join and stop the session's cluster. */
+/** Verbs that start, join and stop the shell's cluster. */
 public final class ClusterCommand {
     private ClusterCommand() {}
 
@@ -101,7 +101,9 @@ public final class ClusterCommand {
         @Option(
                 names = "--speed",
                 paramLabel = "FACTOR",
-                description = "simulated seconds per real second (default: 1, in scripts 0)")
+                description =
+                        "simulated seconds per real second; at 0, only commands move time (default:"
+                                + " 1; in scripts: 0)")
         @Nullable Double speed;
 
         @Option(
@@ -113,7 +115,7 @@ public final class ClusterCommand {
         @Option(
                 names = "--image",
                 paramLabel = "IMAGE",
-                description = "your node as a container image")
+                description = "your node as a container image; it must speak raft-node/PROTOCOL.md")
         @Nullable String image;
 
         @Option(
@@ -508,7 +510,7 @@ public final class ClusterCommand {
                                             new UsageException(
                                                     "no running cluster has the id '"
                                                             + wanted
-                                                            + "'; 'attach' lists all"));
+                                                            + "'; 'attach' lists all ids"));
             LiveCluster up =
                     session()
                             .take(

@@ -56,9 +56,7 @@ public final class DataCommands {
         @Option(
                 names = "--client",
                 paramLabel = "N",
-                description =
-                        "client number, 0 to 99; a lock belongs to one client (default: the first"
-                                + " idle client)")
+                description = "send as this client, 0 to 99 (default: the first idle one)")
         @Nullable Integer client;
 
         abstract String f();
@@ -107,8 +105,8 @@ public final class DataCommands {
         }
 
         /**
-         * Returns the command that repeats a single attempt, for the script that the shell command
-         * 'save' writes.
+         * Returns a command line that sends this request to {@code asked}, without retries. 'save'
+         * writes such lines to a script.
          */
         private String command(String asked, Duration wait) {
             List<String> words = new ArrayList<>(List.of(name(), "--node", asked));
@@ -145,7 +143,7 @@ public final class DataCommands {
                     && Set.of("refused: not-leader", "not-connected").contains(ended.error());
         }
 
-        /** Waits for a leader with another name or term. Returns false after the timeout. */
+        /** Waits until the leader or its term changes. Returns false after the timeout. */
         private boolean awaitOther(@Nullable NodeStatus former, LiveCluster up, long startNanos)
                 throws InterruptedException {
             Duration left = left(up, startNanos);
@@ -273,9 +271,9 @@ public final class DataCommands {
             description = "Read a key of any type, or list the keys.",
             footer = {
                 "",
-                "A linearizable read asks a majority. With '--read lease', the leader answers alone"
-                        + " as long as its lease lasts (see 'up --lease'). With '--read stale', any"
-                        + " node answers from its own state, which may be old.",
+                "By default, a majority must confirm the leader. With '--read lease', the leader"
+                    + " answers alone as long as its lease lasts (see 'up --lease'). With '--read"
+                    + " stale', any node answers from its own state, which may be old.",
                 "",
                 "Examples:",
                 "  get",
@@ -315,7 +313,7 @@ public final class DataCommands {
                 case "stale" -> "stale-read";
                 default ->
                         throw new UsageException(
-                                "unknown read '" + read + "'; use linearizable, lease or stale");
+                                "--read must be linearizable, lease or stale, not '" + read + "'");
             };
         }
 
@@ -418,7 +416,7 @@ public final class DataCommands {
     @Command(
             name = "append",
             description = "Append a value to a list.",
-            footer = {"", "Example:  append log first"})
+            footer = {"", "Example:  append names alice"})
     public static final class Append extends OfKeyAndValue {
         @Override
         String f() {
@@ -434,7 +432,13 @@ public final class DataCommands {
     @Command(
             name = "incr",
             description = "Add to a counter, which starts at 0.",
-            footer = {"", "Examples:", "  incr hits", "  incr hits 10", "  incr hits -- -1"})
+            footer = {
+                "",
+                "Examples:",
+                "  incr hits",
+                "  incr hits 10",
+                "  incr hits -- -1      subtract 1"
+            })
     public static final class Increment extends OfKey {
         @Parameters(
                 index = "1",
@@ -517,7 +521,8 @@ public final class DataCommands {
             description = "Acquire a lock and print its fencing token.",
             footer = {
                 "",
-                "You are client 0, unless you use --client. A lock belongs to one client.",
+                "A lock belongs to one client. Without --client, you are the first client that is"
+                        + " not waiting for an answer.",
                 "",
                 "Examples:",
                 "  acquire door",

@@ -281,8 +281,8 @@ public final class LookCommands {
                     .orElseThrow(
                             () ->
                                     new UsageException(
-                                            "simulated nodes write no log file; 'trace' shows what"
-                                                    + " they did"));
+                                            "the lab's own simulated nodes print nothing; 'trace'"
+                                                    + " shows what they did"));
         }
 
         private long copy(Path file, long from) throws IOException {
@@ -309,7 +309,7 @@ public final class LookCommands {
                 "Examples:",
                 "  wait 2s",
                 "  wait leader",
-                "  wait term>=3",
+                "  wait term>=3         until any node reaches term 3",
                 "  wait n2.commit>=10 --timeout 30s"
             })
     public static final class Wait extends Verb {
@@ -434,7 +434,7 @@ public final class LookCommands {
             List<Transition> before = fresh(last, wanted);
             before.subList(Math.max(0, before.size() - count), before.size()).forEach(this::show);
             if (before.isEmpty() && !follow) {
-                say("nothing has changed yet, or these nodes do not report changes");
+                say("no matching changes yet, or these nodes do not report changes");
             }
             if (follow) {
                 session().showAtOnce();

@@ -26,7 +26,7 @@ import java.util.Map;
         description = "Start or stop clients in the background, or show their results.",
         footer = {
             "",
-            "'check' covers the operations of these clients and the ones that you type.",
+            "'check' covers the workload's operations as well as the ones that you type.",
             "",
             "Examples:",
             "  workload register --rate 50",

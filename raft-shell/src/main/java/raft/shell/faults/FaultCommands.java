@@ -25,7 +25,10 @@ public final class FaultCommands {
                 "  inject kill-minority"
             })
     public static final class Inject extends FaultCommand {
-        @Parameters(index = "0", paramLabel = "KIND", description = "name of the fault")
+        @Parameters(
+                index = "0",
+                paramLabel = "KIND",
+                description = "a single kind, not a family or a recipe (+)")
         String name = "";
 
         @Override
@@ -79,7 +82,7 @@ public final class FaultCommands {
 
     @Command(
             name = "faults",
-            description = "List active faults and the evidence for their effect.",
+            description = "List active faults and the evidence that they took effect.",
             footer = {"", "Examples:", "  faults", "  faults 3         all evidence for fault 3"})
     public static final class Faults extends FaultCommand {
         @Parameters(

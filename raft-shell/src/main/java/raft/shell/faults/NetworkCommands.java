@@ -24,16 +24,15 @@ public final class NetworkCommands {
             description = "Cut the network between nodes.",
             footer = {
                 "",
-                "Commas join nodes, spaces separate sides. If you name one side, it is cut off from"
-                        + " all other nodes. If you name several, the other nodes keep all their"
-                        + " links.",
+                "Put commas within a side, and spaces between sides. A single side is cut off from"
+                    + " all other nodes. With several sides, unnamed nodes keep all their links.",
                 "",
                 "Examples:",
                 "  partition leader              the leader alone",
                 "  partition n1,n2 n3,n4,n5      two sides",
                 "  partition n1 n3               only the link between n1 and n3",
                 "  partition n1->n3              only what n1 sends to n3",
-                "  partition bridge              the same cut as '--faults partition-bridge'"
+                "  partition bridge              two halves, and one node that reaches both"
             })
     public static final class Partition extends FaultCommand {
         private static final String ONE_WAY = "->";
@@ -100,7 +99,7 @@ public final class NetworkCommands {
 
     @Command(
             name = "packets",
-            description = "Lose, delay, reorder, duplicate, corrupt or slow down packets.",
+            description = "Lose, delay, reorder, duplicate or corrupt packets, or limit bandwidth.",
             footer = {
                 "",
                 "Examples:",

@@ -17,7 +17,7 @@ import java.util.List;
 public final class NodeFaultCommands {
     private NodeFaultCommands() {}
 
-    /** Injects the same fault into each named node, so that each can be healed alone. */
+    /** Injects a separate fault into each named node, so that each node can be healed alone. */
     abstract static class OnEach extends FaultCommand {
         @Parameters(
                 index = "0",
@@ -51,8 +51,7 @@ public final class NodeFaultCommands {
 
     @Command(
             name = "stop",
-            description =
-                    "Stop nodes with SIGTERM, so that they can shut down. Their data is kept.",
+            description = "Stop nodes with SIGTERM, for a clean shutdown. Their data is kept.",
             footer = {"", "Examples:", "  stop n3", "  start n3"})
     public static final class Stop extends OnEach {
         @Override
@@ -262,7 +261,7 @@ public final class NodeFaultCommands {
                 index = "2",
                 arity = "0..1",
                 paramLabel = "NUMBER",
-                description = "MS for slow, or BYTES for log-end")
+                description = "milliseconds for 'slow', bytes for 'log-end'")
         @Nullable Integer number;
 
         @Override

@@ -60,8 +60,8 @@ import java.util.stream.Stream;
         mixinStandardHelpOptions = true,
         header = "Check recorded histories for linearizability",
         description =
-                "Check recorded histories for linearizability. Default: the latest run, or the"
-                        + " shell's cluster if one is up.",
+                "Check recorded histories for linearizability. Default: the latest run; inside the"
+                        + " shell, its running cluster.",
         footer = {
             "Reads JSON Lines, Jepsen's EDN and logs, and Porcupine's JSON, also gzipped.",
             "Examples:",
@@ -87,7 +87,9 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             names = "--model",
             paramLabel = "MODEL",
             completionCandidates = Candidates.ModelNames.class,
-            description = "register, queue, … or your class (default: from the file)")
+            description =
+                    "the data type: register, queue, … or your Java class (default: from the"
+                            + " history)")
     private @Nullable String modelName;
 
     @Option(
@@ -199,7 +201,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         }
     }
 
-    /** "12 histories: 10 valid, 1 violation, 1 not readable". */
+    /** Returns a line such as "12 histories: 10 valid, 1 violation, 1 not readable". */
     private String summary(Map<Integer, Integer> counts) {
         Map<String, Integer> named = new LinkedHashMap<>();
         named.put(Outcome.VALID.label(), counts.get(ExitStatus.VALID));

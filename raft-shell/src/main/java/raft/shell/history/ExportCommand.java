@@ -68,7 +68,7 @@ final class ExportCommand implements Callable<Integer> {
             names = "--format",
             required = true,
             paramLabel = "FORMAT",
-            description = "one of the formats below")
+            description = "one of the formats below (required)")
     private Format format = Format.JSONL;
 
     @Option(

@@ -25,7 +25,7 @@ final class FilterOptions {
     @Option(
             names = "--value",
             paramLabel = "VALUE",
-            description = "only this value, and lists that contain it")
+            description = "only events whose value is VALUE, or a list that contains VALUE")
     private @Nullable String value;
 
     @Option(
@@ -45,7 +45,8 @@ final class FilterOptions {
     @Option(
             names = "--type",
             paramLabel = "invoke|ok|fail|info",
-            description = "only this type (invoke: request, info: unknown result)")
+            description =
+                    "only events of this type; 'invoke' is a request, 'info' an unknown result")
     private HistoryEvent.@Nullable Type type;
 
     @Option(

@@ -30,8 +30,8 @@ public final class HistoryCheck {
     private static final int HEAP_PER_BYTE = 5;
 
     /**
-     * The events may use this multiple of the checker's memory budget. A larger history is checked
-     * in parts.
+     * A parsed history may use at most the checker's memory budget multiplied by this factor. A
+     * larger history is checked in parts.
      */
     private static final int EVENTS_PER_SEARCH_BYTE = 4;
 
@@ -60,7 +60,7 @@ public final class HistoryCheck {
     /**
      * The result of a check.
      *
-     * @param model name of the model, or "" if the file could not be read far enough
+     * @param model name of the model, or "" if reading stopped before the model was known
      * @param seconds real time for reading and checking
      * @param order a linearization of the operations, if one was requested and the history is valid
      */

@@ -47,7 +47,7 @@ import java.util.concurrent.Callable;
         header = "Check another tool's history and save it as a run",
         description = {
             "Check another tool's history and save it as a run.",
-            "Reads JSON Lines, Jepsen's EDN and logs, and Porcupine's JSON, also gzipped."
+            "Reads JSON Lines, Jepsen's EDN and logs, and Porcupine's JSON, gzipped or not."
         },
         footer = {"Example: raft history import jepsen/history.edn --model register"})
 final class ImportCommand implements Callable<Integer> {
@@ -73,7 +73,7 @@ final class ImportCommand implements Callable<Integer> {
             defaultValue = "60s",
             paramLabel = "DURATION",
             converter = DurationOption.class,
-            description = "answer \"unknown\" after this long (default: 60s)")
+            description = "give up checking after this long (default: 60s)")
     private Duration timeout = Duration.ofSeconds(60);
 
     @Mixin private Histories histories = new Histories();

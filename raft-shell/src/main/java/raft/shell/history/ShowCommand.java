@@ -52,7 +52,7 @@ final class ShowCommand implements Callable<Integer> {
             description = "one line per operation, with its result and duration")
     private boolean operations;
 
-    @Option(names = "--logs", description = "include the nodes' log lines")
+    @Option(names = "--logs", description = "include the nodes' text output")
     private boolean logs;
 
     @Option(
@@ -135,7 +135,7 @@ final class ShowCommand implements Callable<Integer> {
             to = Math.min(from + count, found.length);
         }
         PrintWriter out = histories.out();
-        // The log lines of a page end where the next page begins.
+        // Show the nodes' output up to the time of the next page's first event.
         ArrayDeque<NodeLogLines.Line> lines =
                 new ArrayDeque<>(
                         logs && !histories.json() && to > from
@@ -213,7 +213,7 @@ final class ShowCommand implements Callable<Integer> {
         }
     }
 
-    /** Formats an event more compactly than {@code EventLine}, to leave room for errors. */
+    /** Formats an event more compactly than {@code EventLine}, so that its error text fits. */
     private static String event(HistoryEvent event) {
         boolean faults = event.process() == HistoryEvent.NEMESIS;
         return String.format(

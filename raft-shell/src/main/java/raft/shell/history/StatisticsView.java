@@ -70,7 +70,7 @@ final class StatisticsView {
                                         c.unknown(),
                                         c.open()));
         out.println();
-        out.println("latency, ms              number       p50       p90       p99       max");
+        out.println("latency, ms               count       p50       p90       p99       max");
         for (Statistics.Latency l : statistics.latencies()) {
             out.printf(
                     Locale.ROOT,

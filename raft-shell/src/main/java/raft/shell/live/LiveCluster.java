@@ -60,8 +60,8 @@ public final class LiveCluster implements AutoCloseable {
     public static final long TYPED_PROCESSES = 100;
 
     /**
-     * First process number of the user's clients if the run was opened with 'load'. The run's own
-     * clients have lower numbers.
+     * First process number of the user's clients if the run was opened with 'load'. The clients
+     * recorded in that run have lower numbers.
      */
     private static final long BESIDE_LOADED = 100_000;
 
@@ -119,9 +119,9 @@ public final class LiveCluster implements AutoCloseable {
     /**
      * Starts a cluster; {@link #close} stops it.
      *
-     * @param maker starts it; only simulated clusters use the listener
+     * @param maker creates the cluster; only simulated clusters use the maker's listener
      * @param folder folder of the run, for the history
-     * @param announce receives news for the user, such as a new leader, from the owner thread
+     * @param announce shows the user news, such as a change of leader; called in the owner thread
      * @param speed simulated seconds per second; ignored for containers
      * @param loaded whether the run was opened with 'load'
      */
@@ -150,7 +150,7 @@ public final class LiveCluster implements AutoCloseable {
         thread.start();
     }
 
-    // ---- For all threads, without waiting ----
+    // ---- Non-blocking methods for any thread ----
 
     public String kind() {
         return cluster.kind();
@@ -249,7 +249,7 @@ public final class LiveCluster implements AutoCloseable {
                 ignored -> {
                     T answer = work.apply(traveller);
                     rebase();
-                    // The calling command itself reports a broken rule.
+                    // Do not announce a broken rule: the calling command reports it.
                     brokenAnnounced = !traveller.brokenRules().isEmpty();
                     looked(traveller.statuses(STATUS_MILLIS).join(), false);
                     return answer;
@@ -461,7 +461,7 @@ public final class LiveCluster implements AutoCloseable {
         assert !held;
     }
 
-    /** Sets the simulated seconds per second; 0 stops time. */
+    /** Sets the simulated seconds per real second; 0 stops time between commands. */
     public void setSpeed(double factor) throws InterruptedException {
         ask(
                 ignored -> {
@@ -889,7 +889,7 @@ public final class LiveCluster implements AutoCloseable {
             }
             for (Moment.Change change : moment.changes()) {
                 if (moment.restarts(change.node())) {
-                    // A restart resets a program's role. Do not announce that as stepping down.
+                    // A restart resets the node's role. Do not announce that as stepping down.
                     if (change.field().equals("state")) {
                         announce.accept(change.node() + " restarted");
                     }

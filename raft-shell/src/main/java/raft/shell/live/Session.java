@@ -40,8 +40,8 @@ public final class Session implements AutoCloseable {
     public record Origin(String command, @Nullable String bug, String program) {}
 
     /**
-     * A moment saved by 'branch': the run's list of {@link Decision}s, and the number of the
-     * current event.
+     * A moment of a simulated run, saved by the command 'branch': the run's {@link Decision}s, and
+     * the event number at that moment.
      */
     public record Kept(List<Decision> decisions, long event) {
         public Kept {
@@ -52,7 +52,7 @@ public final class Session implements AutoCloseable {
     /** File in the run's folder from which a simulated session can be replayed. */
     public static final String JOURNEY = "journey.json";
 
-    /** Begins each announcement of a problem in the lab itself. */
+    /** Prefix of each message that reports a problem in the lab itself. */
     static final String WARNING = "warning: ";
 
     private final Path histories;
@@ -122,7 +122,10 @@ public final class Session implements AutoCloseable {
         announce.accept(line);
     }
 
-    /** Returns whether an announcement reports a problem. Scripts print no other announcements. */
+    /**
+     * Returns whether a line for {@link #announce(String)} reports a problem. In a script, the
+     * shell prints only such announcements.
+     */
     public static boolean isProblem(String line) {
         return line.startsWith(WARNING) || line.startsWith("INVARIANT BROKEN");
     }

@@ -27,8 +27,8 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         header = "Remove leftover containers, networks and volumes",
         description = {
-            "Remove containers, networks and volumes of runs that were killed. This does not",
-            "touch running tests, recorded runs or anything from other software."
+            "Remove the containers, networks and volumes that killed runs left behind.",
+            "This does not touch recorded runs or anything from other software."
         },
         footer = {"Examples:", "  ./raft clean", "  ./raft clean --images"})
 public final class CleanCommand implements Callable<Integer> {

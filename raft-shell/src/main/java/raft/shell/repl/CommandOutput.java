@@ -56,7 +56,9 @@ final class CommandOutput extends Writer {
         notifyAll();
     }
 
-    /** Shows the output that is still held back. Returns after the user has left the pager. */
+    /**
+     * Shows the output that is still held back. If a pager opens, waits until the user leaves it.
+     */
     void end() throws IOException {
         Consumer<String> longOutput = pager;
         String text;
@@ -114,7 +116,7 @@ final class CommandOutput extends Writer {
                 waitAndShow();
             }
         } catch (InterruptedException | IOException e) {
-            // Without a terminal, no progress can be shown.
+            // Stop showing progress: the terminal failed, or this thread was interrupted.
             Thread.currentThread().interrupt();
         }
     }

@@ -50,8 +50,8 @@ final class ComposeOptions {
             names = "--leader",
             paramLabel = "URL|COMMAND",
             description =
-                    "with --compose: asks if the node at {address} (host:port) leads;"
-                            + " HTTP 200 or exit 0 means yes")
+                    "with --compose: a URL or command that succeeds only for the leader; write"
+                            + " {address} for the node's host:port")
     @Nullable String leader;
 
     private @Nullable ComposedSystem system;

@@ -35,7 +35,7 @@ final class ContainerOptions {
     @Option(
             names = "--log-failure",
             paramLabel = "REGEX",
-            description = "count matching log lines as violations; repeatable")
+            description = "node output that counts as a violation; repeatable")
     List<Pattern> logFailures = new ArrayList<>();
 
     boolean isGiven() {

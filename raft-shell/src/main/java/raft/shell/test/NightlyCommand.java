@@ -61,8 +61,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
             "To resume an interrupted night, run the same command again within 12 hours."
         },
         footer = {
-            "Separate values with commas, or repeat an option. All combinations are tested.",
-            "Use + to combine faults in one test.",
+            "--workload, --faults, --cluster and --nodes take comma-separated lists.",
+            "All combinations are tested. Use + to combine faults in one test.",
             "Examples:",
             "  ./raft nightly --budget 8h",
             "  ./raft nightly --cluster sim --faults none,all --nodes 3,5 --budget 20m",
@@ -103,7 +103,7 @@ public final class NightlyCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "docker|sim",
             description =
-                    "Docker, simulation or both (default: both; only sim with --on or without"
+                    "where the nodes run (default: docker,sim; only sim if you use --on or have no"
                             + " Docker)")
     private List<ClusterKind> clusters = List.of();
 
@@ -141,7 +141,7 @@ public final class NightlyCommand implements Callable<Integer> {
             names = "--rounds",
             defaultValue = "1000000",
             paramLabel = "N",
-            description = "test each combination at most this often (default: no limit)")
+            description = "test each combination at most N times (default: no limit)")
     private int rounds;
 
     @Option(
@@ -166,7 +166,9 @@ public final class NightlyCommand implements Callable<Integer> {
             names = "--keep-nights",
             defaultValue = "30",
             paramLabel = "N",
-            description = "delete the valid runs of all but the newest N nights (default: 30)")
+            description =
+                    "keep runs that passed only for the newest N nights; other runs are never"
+                            + " deleted (default: 30)")
     private int keepNights;
 
     @Mixin private ShardOptions shards = new ShardOptions();
@@ -191,7 +193,7 @@ public final class NightlyCommand implements Callable<Integer> {
             return shards.collect(histories.root(), sharedOptions(), this::merge);
         }
         NightOptions options = options();
-        // Ctrl-C ends the night and the running test. All results so far are kept.
+        // Ctrl-C interrupts the night and stops the running test. Results so far are kept.
         Thread hook = new Thread(this::stopAndWait, "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         try (ProgressLine line = ProgressLine.onStandardError(histories.err(), "")) {
@@ -330,7 +332,7 @@ public final class NightlyCommand implements Callable<Integer> {
                 source());
     }
 
-    /** Returns the lab's commit, or its version if this is a release or the commit is unknown. */
+    /** Returns the lab's Git commit. In a release, or without a commit, returns the version. */
     private String source() {
         String commit = Home.commit();
         return Home.isRelease() || commit.equals("unknown")

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** The part of {@code test} that runs a program of the user. */
+/** The part of {@code ./raft test} that runs the user's program. */
 public final class ProgramTest {
     /** The name that a run's results use for a cluster of programs. */
     public static final String KIND = "bin";
@@ -41,13 +41,14 @@ public final class ProgramTest {
     @Option(
             names = "--replay",
             paramLabel = "FILE",
-            description = "with --bin: repeat a run (its scenario.json)")
+            description = "with --bin: repeat a run from its scenario.json")
     @Nullable Path replay;
 
     @Option(
             names = "--chapter",
             paramLabel = "1-7",
-            description = "with --bin: check a chapter of the course (docs/course)")
+            description =
+                    "with --bin: check your program against a chapter of the course (docs/course)")
     @Nullable Integer chapter;
 
     private @Nullable Scenario saved;
@@ -217,7 +218,7 @@ public final class ProgramTest {
                             + "program report its role in a 'step' message (docs/programs.md)."
                     : "One run proves little. Try other seeds, and these faults:\n"
                             + "  --faults partition-leader-chase      many elections with outdated"
-                            + " candidates\n"
+                            + " logs\n"
                             + "  --faults partition,pause,packets     also late and duplicated"
                             + " messages";
         }

@@ -71,7 +71,7 @@ final class ShardOptions {
             names = "--merge",
             arity = "1..*",
             paramLabel = "FOLDER",
-            description = "run nothing, but combine the results of these shards")
+            description = "run nothing; merge the shards' results from these folders or files")
     private List<Path> parts = List.of();
 
     @Option(names = "--fail-fast", description = "stop at the first violation")
@@ -81,8 +81,8 @@ final class ShardOptions {
             names = "--on",
             paramLabel = "swarm|kubernetes|github",
             description =
-                    "swarm: run all shards on Docker Swarm; kubernetes, github: print a job file"
-                            + " (needs --dry-run)")
+                    "run all shards on Docker Swarm; for Kubernetes or GitHub, add --dry-run to"
+                            + " print a job file")
     private @Nullable Scheduler on;
 
     @Option(
@@ -103,8 +103,8 @@ final class ShardOptions {
     @Option(
             names = "--print-results",
             description =
-                    "append the results to the output, in a form that --merge"
-                            + " can read, and always exit with 0")
+                    "print the results in the format that --merge reads from a file, and always"
+                            + " exit with 0")
     private boolean printResults;
 
     @Spec(Spec.Target.MIXEE)
@@ -152,8 +152,8 @@ final class ShardOptions {
     }
 
     /**
-     * Runs all shards on other machines and merges their results. With {@code --merge}, it only
-     * merges.
+     * Runs all shards on other machines and merges their results. {@code --merge} only merges, and
+     * {@code --dry-run} only prints the job.
      *
      * @param root the folder of all runs
      * @param more options for all shards, in addition to the user's
@@ -283,7 +283,7 @@ final class ShardOptions {
         int count = shards == null ? Math.min(SHARDS, shardsMax) : shards;
         boolean github = scheduler == Scheduler.GITHUB;
         String options = shellWords(arguments(List.of()));
-        // Each run of the workflow needs a new seed, which all its shards share.
+        // Each run of a GitHub workflow needs a new seed, which all its shards share.
         String seed = isGiven("--seed") ? "" : " --seed ${{ github.run_number }}000000";
         String part = (github ? "${{ matrix.shard }}/" : "$(JOB_COMPLETION_INDEX)/") + count;
         String arguments =

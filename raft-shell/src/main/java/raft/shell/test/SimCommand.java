@@ -143,7 +143,9 @@ public final class SimCommand implements Runnable {
 
     /** The run to repeat: a seed with its settings, or a scenario file. */
     static final class Chosen {
-        @Parameters(paramLabel = "SEED|FILE", description = "a seed, or a saved scenario")
+        @Parameters(
+                paramLabel = "SEED|FILE",
+                description = "a seed, or a saved run such as scenario.json")
         String what = "";
 
         @Option(
@@ -159,8 +161,8 @@ public final class SimCommand implements Runnable {
                 paramLabel = "ID",
                 completionCandidates = Candidates.Bugs.class,
                 description =
-                        "our node with a planted bug: an id such as L1, or a file that describes a"
-                                + " bug")
+                        "our node with a planted bug: an id such as L1, or a JSON file with your"
+                                + " own bug (docs/runs.md)")
         @Nullable String bug;
 
         @Option(
@@ -419,7 +421,8 @@ public final class SimCommand implements Runnable {
             SimRun.Result last = SimRun.run(small, code, null);
             print(
                     out,
-                    first.judgment().rule()
+                    "broken rule: "
+                            + first.judgment().rule()
                             + "; number of events: "
                             + first.eventCount()
                             + " -> "
@@ -450,9 +453,9 @@ public final class SimCommand implements Runnable {
             mixinStandardHelpOptions = true,
             header = "Measure how many planted bugs are found",
             description = {
-                "Measure how many planted bugs are found, and check that harmless edits of the node"
-                        + " are not reported as bugs. In the table, 'sim s' is simulated seconds;"
-                        + " 'ops' and 'faults' give the size of the shrunk run."
+                "Measure how many planted bugs are found. Also plant some harmless changes, which"
+                    + " must not be reported as bugs. In the table, 'sim s' is simulated seconds;"
+                    + " 'ops' and 'faults' give the size of the shrunk run."
             },
             footer = {
                 "Examples:",
@@ -471,7 +474,7 @@ public final class SimCommand implements Runnable {
                 paramLabel = "ID",
                 completionCandidates = Candidates.Bugs.class,
                 description =
-                        "only these bugs: ids, or files that describe your own (default: all)")
+                        "only these bugs: ids, or JSON files with your own bugs (default: all)")
         @Nullable List<String> bugs;
 
         @Option(
@@ -569,11 +572,11 @@ public final class SimCommand implements Runnable {
                                     caught, planted, alarms, tried.size() - planted)
                             + (tried.size() == lines.size()
                                     ? ""
-                                    : "; edits that could not be tried: "
+                                    : "; bugs or edits that could not be tried: "
                                             + (lines.size() - tried.size()))
                             + (lines.size() == ids.size()
                                     ? ""
-                                    : "; edits skipped for lack of time: "
+                                    : "; bugs or edits skipped for lack of time: "
                                             + (ids.size() - lines.size())));
             return caught == planted && alarms == 0 ? ExitStatus.VALID : ExitStatus.VIOLATION;
         }

@@ -50,7 +50,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 @Command(
         name = "run",
         mixinStandardHelpOptions = true,
-        description = "Search many seeds; each picks its own cluster and faults",
+        description = "Simulate many runs; a seed picks the cluster and faults of each",
         footer = {
             "Examples:",
             "  ./raft sim run --budget 10m",
@@ -72,8 +72,8 @@ final class SimRunCommand implements Callable<Integer> {
             names = "--count",
             paramLabel = "N",
             description =
-                    "number of seeds (default: 1000, stopping after five failures; unlimited with"
-                            + " --budget)")
+                    "number of seeds (default: as many as fit into --budget; without a budget, stop"
+                            + " after 1000 seeds or five failures)")
     @Nullable Integer givenCount;
 
     private int count;
@@ -118,7 +118,8 @@ final class SimRunCommand implements Callable<Integer> {
             paramLabel = "ID",
             completionCandidates = Candidates.Bugs.class,
             description =
-                    "our node with a planted bug: an id such as L1, or a file that describes a bug")
+                    "our node with a planted bug: an id such as L1, or a JSON file with your own"
+                            + " bug (docs/runs.md)")
     @Nullable String bug;
 
     @Option(

@@ -75,8 +75,8 @@ public final class SystemLoader {
     /**
      * Returns the configured system.
      *
-     * @param text {@code NAME[:K=V,…]}; NAME may also be the path of a jar or folder with exactly
-     *     one {@link ServiceLoader} provider of {@link SystemUnderTest}
+     * @param text {@code NAME[:SETTING=VALUE,…]}; NAME may also be the path of a jar or folder with
+     *     exactly one {@link ServiceLoader} provider of {@link SystemUnderTest}
      * @throws IllegalArgumentException with one sentence that says what is wrong
      */
     public static SystemUnderTest load(String text) {

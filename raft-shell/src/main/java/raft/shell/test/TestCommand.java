@@ -79,12 +79,12 @@ import java.util.function.Consumer;
                 "Run clients against a cluster, inject faults, then check the recorded history.",
         footer = {
             "Examples:",
-            "  ./raft test                              5 nodes, one minute, the usual faults",
+            "  ./raft test                              5 nodes, one minute, default faults",
             "  ./raft test --bug L1                     finds a stale read: exit status 1",
             "  ./raft test --bin ./my-node --faults partition",
             "  ./raft test --system etcd --nodes 3",
             "  ./raft test --compose docker-compose.yml --client ./client.py",
-            "'raft help workloads' and 'raft help faults' list all names."
+            "'raft help workloads' and 'raft help faults' list the choices."
         })
 public final class TestCommand implements Callable<Integer>, InSession, HelpText.Grouped {
     private static final String USUAL_FAULTS = "partition,kill,pause";
@@ -98,7 +98,10 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     @Mixin ComposeOptions compose = new ComposeOptions();
     @Mixin ContainerOptions containers = new ContainerOptions();
 
-    @Option(names = "--image", paramLabel = "IMAGE", description = "your node as a container image")
+    @Option(
+            names = "--image",
+            paramLabel = "IMAGE",
+            description = "your node as a container image; it must speak raft-node/PROTOCOL.md")
     @Nullable String image;
 
     @Option(
@@ -107,13 +110,14 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             paramLabel = "SYSTEM[:K=V]",
             completionCandidates = SystemLoader.Names.class,
             description =
-                    "${COMPLETION-CANDIDATES}, or the jar or folder of a driver (docs/systems.md)")
+                    "${COMPLETION-CANDIDATES}, or the jar or folder of your driver; K=V sets an"
+                            + " option (docs/systems.md)")
     String system = SystemLoader.OURS;
 
     @Option(
             names = "--against",
             paramLabel = "SYSTEM|IMAGE",
-            description = "repeat the run with this system or image, and compare the results")
+            description = "with --system or --image: also test this system or image, and compare")
     @Nullable String against;
 
     @Option(
@@ -134,17 +138,17 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     @Option(
             names = "--cluster",
             paramLabel = "docker|sim",
-            description = "Docker or simulation (default: Docker if running)")
+            description = "Docker or simulation (default: Docker if available)")
     @Nullable ClusterKind cluster;
 
-    @Option(names = "--tls", description = "encrypt all connections")
+    @Option(names = "--tls", description = "encrypt all connections (only our node in Docker)")
     boolean tls;
 
     @Option(
             names = "--disk-size",
             paramLabel = "SIZE",
             converter = SizeOption.class,
-            description = "give each node a small volume that can fill up, 8m to 1g")
+            description = "give each node a small volume (8m to 1g) that can fill up")
     @Nullable Long diskBytes;
 
     @Option(
@@ -200,15 +204,14 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     int concurrency;
 
     // The default is short on purpose. A write hangs if its leader is cut off. To expose a stale
-    // read,
-    // clients must give up and write to the new leader while the old one still answers reads.
+    // read, clients must give up and write to the new leader while the old one still answers reads.
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
             converter = DurationOption.class,
             description =
                     "longest wait for an answer (default: 500ms; at least 1s for a --bin program"
-                            + " without virtual time)")
+                            + " that runs in real time)")
     @Nullable Duration givenTimeout;
 
     private Duration operationTimeout = Duration.ofMillis(500);
@@ -369,7 +372,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             keepCoverage(Path.of(results.run()));
             Path repeatable =
                     kind.equals("docker") ? null : keepScenario(parameters, results, members);
-            // With --chapter, the chapter's check has already failed. This run only shows how.
+            // With --chapter, the chapter's check has already failed. This run only shows the
+            // failure.
             status =
                     programs.checksChapter()
                             ? ExitStatus.VIOLATION
@@ -626,10 +630,10 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     /**
      * Chooses the faults and the load for another store, unless the user gave them.
      *
-     * <p>While a cluster has no leader, our node refuses requests at once, but most stores let them
-     * time out. The usual ten clients would then often send less than half of the requested rate,
-     * and the verdict would be "not enough evidence". So other stores get more clients and a lower
-     * rate.
+     * <p>While a cluster has no leader, our node refuses requests at once, but most stores keep the
+     * clients waiting. The default ten clients would then often send less than half of the
+     * requested rate, and the verdict would be "not enough evidence". So other stores get more
+     * clients and a lower rate.
      */
     private void chooseDefaultsOfOtherStores() {
         if (givenFaults == null) {
@@ -661,7 +665,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         }
     }
 
-    /** Takes all parameters from the scenario to repeat, if there is one. */
+    /** If this command repeats a scenario, copies the parameters from it. */
     private void repeatScenario() {
         try {
             scenario = programs.saved();
@@ -724,7 +728,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                                 && diskBytes == null
                                 && cluster == null),
                 "--bin starts your own program without Docker, so you cannot use it with --cluster,"
-                        + " --system, --image, --bug, --tls or --disk-size");
+                        + " --system, --compose, --image, --bug, --tls or --disk-size");
         require(
                 !time.isZero() && time.compareTo(Duration.ofHours(24)) <= 0,
                 "--time-limit must be more than 0 and at most 24h");
@@ -743,7 +747,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         require(
                 !tls || (isOurs() && image == null && !simulated),
                 "--tls needs our own node in containers, so you cannot use it with --system,"
-                        + " --image or --cluster sim");
+                        + " --compose, --image or --cluster sim");
         require(!operationTimeout.isZero(), "--timeout must be more than 0");
         require(!checkTime.isZero(), "--check-timeout must be more than 0");
         require(
@@ -820,7 +824,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                         "--tls",
                         "--disk-size"));
         groups.put("Services of a Compose file", ComposeOptions.NAMES);
-        groups.put("All containers", ContainerOptions.NAMES);
+        groups.put("Nodes in containers", ContainerOptions.NAMES);
         groups.put(
                 "Load and faults",
                 List.of(
@@ -878,7 +882,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         }
         try {
             FaultPlan read = PlanFile.read(plan, members);
-            // This command starts the simulation without spare nodes.
+            // The plan may name an extra node, which this simulated cluster does not have.
             return kind.equals("sim") ? read.without(FaultPlan.spareBeside(members)) : read;
         } catch (IOException e) {
             throw new ParameterException(

@@ -37,7 +37,11 @@ public final class BranchCommands {
                 "  branch                   list all names"
             })
     public static final class Branch extends TravelCommand {
-        @Parameters(index = "0", arity = "0..1", paramLabel = "BRANCH", description = "a name")
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "BRANCH",
+                description = "the moment's name (default: list all names)")
         @Nullable String name;
 
         @Option(names = "--again", description = "move an existing name to this moment")

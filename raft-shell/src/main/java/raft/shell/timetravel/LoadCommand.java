@@ -130,7 +130,7 @@ public final class LoadCommand extends Verb {
         }
     }
 
-    /** Uses the program or the planted bug of a recorded run, unless the user named others. */
+    /** Uses the program or the planted bug of a recorded run, unless an option overrides it. */
     private void useNodesOf(Path file) {
         JsonNode test = new RunFiles(file.resolveSibling("")).test();
         if (test.path("bin").isString()) {
@@ -157,8 +157,7 @@ public final class LoadCommand extends Verb {
     }
 
     /**
-     * Rejects workloads that the shell cannot check. The shell always uses the checker's model
-     * "store".
+     * Rejects workloads that do not fit the checker's model "store", which the shell always uses.
      */
     private static Scenario checkable(Scenario scenario) {
         if (!isCheckable(scenario)) {
@@ -174,7 +173,7 @@ public final class LoadCommand extends Verb {
         return !scenario.workload().startsWith("versioned");
     }
 
-    /** Finds a file, a run's folder, or a run by its name in 'history list'. */
+    /** Returns the file to load, given its path, a run's folder, or a name from 'history list'. */
     private Path file(String word) {
         Path path = Path.of(word);
         if (!Files.exists(path)) {
@@ -294,7 +293,7 @@ public final class LoadCommand extends Verb {
                             .map(paint::unsure)
                             .toList());
         }
-        say("the run is at its start; 'goto violation' goes to the first violation");
+        say("the run is at its start; 'goto violation' looks for a violation");
         return 0;
     }
 

@@ -133,11 +133,11 @@ public final class MeddleCommands {
                 index = "0",
                 paramLabel = "EVENT",
                 description =
-                        "a label from 'pending', 'next' (the next message), or n1->n3 (the next on"
-                                + " that link)")
+                        "a label such as m57 (see 'pending'), 'next' (the next message), or n1->n3"
+                                + " (the next on that link)")
         String which = "";
 
-        /** Returns the change, or null if it does not apply to events of this sort. */
+        /** Returns the change, or null if the command cannot change this sort of event. */
         abstract @Nullable Act act(Occurrence event);
 
         /** Describes the change in a few words. */
@@ -173,7 +173,7 @@ public final class MeddleCommands {
 
         private UsageException notPending() {
             return new UsageException(
-                    "no pending event is called '" + which + "'; 'pending' lists the events");
+                    "no pending event matches '" + which + "'; 'pending' lists the events");
         }
 
         private Predicate<Occurrence> isMeant() {
@@ -195,7 +195,7 @@ public final class MeddleCommands {
 
     @Command(
             name = "deliver",
-            description = "Let a pending event happen now: a message arrives, a timer fires.",
+            description = "Make a pending event happen now: a message arrives, a timer fires.",
             footer = {"", "Examples:", "  deliver m57", "  deliver t9"})
     public static final class Deliver extends Meddle {
         @Override
@@ -211,11 +211,11 @@ public final class MeddleCommands {
 
     @Command(
             name = "drop",
-            description = "Lose a pending message, or let a pending fsync fail.",
+            description = "Lose a pending message, or make a pending fsync fail.",
             footer = {
                 "",
-                "After a failed fsync, the node halts and loses its unsynced data. 'start' brings"
-                        + " it back.",
+                "After a failed fsync, the node halts and loses its unsynced data. 'start' restarts"
+                        + " the node.",
                 "",
                 "Examples:",
                 "  drop m57",
@@ -252,7 +252,7 @@ public final class MeddleCommands {
 
     @Command(
             name = "dup",
-            description = "Let a pending message arrive twice.",
+            description = "Make a pending message arrive twice.",
             footer = {"", "Example:  dup m57"})
     public static final class Dup extends Meddle {
         @Override
@@ -268,7 +268,7 @@ public final class MeddleCommands {
 
     @Command(
             name = "delay",
-            description = "Let a pending message arrive later.",
+            description = "Make a pending message arrive later.",
             footer = {"", "Examples:", "  delay m57 200ms", "  delay next 20ms"})
     public static final class Delay extends Meddle {
         @Parameters(

@@ -22,7 +22,7 @@ public final class TravelCommands {
 
     @Command(
             name = "step",
-            description = "Let the next events happen.",
+            description = "Run the next events, such as message arrivals and timers.",
             footer = {"", "Examples:", "  step", "  step 10"})
     public static final class Step extends TravelCommand {
         @Parameters(
@@ -189,7 +189,7 @@ public final class TravelCommands {
                 index = "0",
                 arity = "0..1",
                 paramLabel = "FACTOR",
-                description = "simulated seconds per second, 0 to 1000")
+                description = "simulated seconds per real second, 0 to 1000")
         @Nullable Double factor;
 
         @Override

@@ -28,12 +28,13 @@ import java.util.Map;
             "",
             "Shows the last event that changed the field, then its cause, and so on."
                     + " 'goto #EVENT' goes to one of these events.",
-            "Fields: role, term, votedFor, leader, commit, last (the last log entry), snapshot,"
-                    + " members, state (up, paused or down).",
+            "Fields, written as NODE.FIELD: role, term, votedFor, leader, commit, last (the last"
+                + " log entry), snapshot, members, state (up, paused or down). In Docker, only role"
+                + " works.",
             "",
             "Examples:",
             "  why                 explain the violation, if there is one",
-            "  why leader          how the leader was elected",
+            "  why leader          how the current leader was elected",
             "  why n1.term"
         })
 public final class WhyVerb extends TravelCommand {
@@ -41,7 +42,9 @@ public final class WhyVerb extends TravelCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "FIELD",
-            description = "such as n1.term; n1 means n1.role (default: explain the violation)")
+            description =
+                    "a field such as n1.term; n1 alone means n1.role (default: explain the"
+                            + " violation)")
     @Nullable String field;
 
     @Option(

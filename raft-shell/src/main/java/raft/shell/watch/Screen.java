@@ -21,7 +21,7 @@ import java.util.Locale;
  * class uses neither a terminal nor a clock, so the same input always gives the same lines.
  */
 final class Screen {
-    /** From this size on, the nodes are also drawn as a ring, with their links. */
+    /** A terminal of at least this size also shows the nodes and their links as a ring. */
     private static final int RING_WIDTH = 130;
 
     private static final int RING_HEIGHT = 30;
@@ -220,7 +220,7 @@ final class Screen {
         return paint.role(colour(node, now), text);
     }
 
-    /** Returns the role whose colour the node gets. An old leader looks like a candidate. */
+    /** Returns the role that sets the node's colour. An old leader has a candidate's colour. */
     static String colour(Node node, Snapshot now) {
         return node.state() != State.UP ? "" : isOldLeader(node, now) ? "candidate" : node.role();
     }

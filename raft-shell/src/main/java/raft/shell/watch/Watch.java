@@ -44,14 +44,14 @@ public final class Watch {
     private static final long FRAME_MILLIS = 80;
     private static final long READ_EVERY_MILLIS = 200;
 
-    /** Simulated seconds per second. At full speed, messages would be too fast to see. */
+    /** Simulated seconds per real second. At full speed, messages would be too fast to see. */
     private static final double SLOW = 0.1;
 
     private static final double[] SPEEDS = {0.01, 0.03, SLOW, 0.3, 1, 3, 10};
 
     private static final List<String> HELP =
             List.of(
-                    "Keys act on the node that you chose, or else on the leader.",
+                    "p and k act on the chosen node, or on the leader if none is chosen.",
                     "",
                     "  p        partition: cut the node off from all others",
                     "  k        kill the node",
@@ -61,7 +61,7 @@ public final class Watch {
                     "  q        quit; the cluster keeps running",
                     "",
                     "Simulated clusters:",
-                    "  space    stop or continue time; for other clusters, freeze the screen",
+                    "  space    pause or resume time (other clusters: freeze the screen)",
                     "  → ←      one event forwards or back",
                     "  m        list the pending messages of the chosen node, or of all nodes",
                     "  + -      faster or slower",
@@ -130,7 +130,7 @@ public final class Watch {
         if (up.isSimulated() && (speedBefore > SLOW || (up.isLoaded() && up.seenNanos() == 0))) {
             up.setSpeed(SLOW);
         }
-        // Mute announcements: they would garble the screen, which shows the events anyway.
+        // Mute the shell's background messages, because they would garble the screen.
         Consumer<String> announce = session.announcer();
         session.setAnnounce(line -> {});
         // Hide the status line, which occupies the last row. The prompt restores it later.
@@ -316,7 +316,7 @@ public final class Watch {
         run("speed " + speed, false);
     }
 
-    /** Moves the choice up or down. Beyond the first and last node, nothing is chosen. */
+    /** Chooses the previous or next node. Past either end of the list, no node is chosen. */
     private void choose(int step) {
         List<String> nodes = up.nodes();
         String chosen = view.chosen();

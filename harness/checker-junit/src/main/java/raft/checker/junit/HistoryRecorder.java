@@ -95,8 +95,8 @@ public final class HistoryRecorder {
     }
 
     /**
-     * The operations of one thread, up to the first one with an unknown outcome. Each thread has
-     * its own list, so that the recording does not synchronise the threads under test.
+     * The operations of one thread. After an unknown outcome, the thread continues as a new client.
+     * Each thread has its own list, so that recording does not synchronise the threads under test.
      */
     private static final class Client {
         private final List<Call> calls = new ArrayList<>();

@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 /**
  * Reads and writes Jepsen's history.edn.
  *
- * <p>Elle's transactions ({@code :f :txn :value [[:append k v]]}) can be read if each has only one
- * micro-operation. Such a transaction becomes an operation on a list or a register, with a key.
+ * <p>Transactions for Jepsen's checker Elle ({@code :f :txn :value [[:append k v]]}) can be read if
+ * each has only one micro-operation. Such a transaction becomes an operation on a list or a
+ * register, with a key.
  */
 final class EdnHistory {
     private final Cursor in;
@@ -42,7 +43,7 @@ final class EdnHistory {
             Edn.skipSpace(in);
             if (in.atEnd()) {
                 if (vector) {
-                    throw in.error("the vector of operations does not end");
+                    throw in.error("the vector of operations is not closed");
                 }
                 break;
             }
@@ -83,7 +84,7 @@ final class EdnHistory {
             openValues.put(process, value);
         } else if (process >= 0) {
             Value asked = openValues.remove(process);
-            // Only an :ok uses its own :value, if any. Otherwise use the invocation's value.
+            // Use the invocation's value, unless this event is an :ok that has a :value.
             boolean learnt = type == HistoryEvent.Type.OK && given != null;
             value = learnt || asked == null ? value : asked;
         }

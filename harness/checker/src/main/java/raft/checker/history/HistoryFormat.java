@@ -20,7 +20,7 @@ public enum HistoryFormat {
     EDN,
     /** Jepsen's log lines: {@code INFO jepsen.util - 0 :invoke :write 3}. */
     JEPSEN_LOG,
-    /** Porcupine's operations: JSON objects with client, call, return, input and output. */
+    /** Porcupine's operations: JSON objects with clientId, call, return, input and output. */
     OPERATIONS_JSON;
 
     private static final int BEGINNING_CHARS = 1 << 13;
@@ -102,8 +102,7 @@ public enum HistoryFormat {
 
     /**
      * Reads a file of a known format. {@code watch} receives the number of bytes read (after
-     * decompression) from time to time, and may stop the reading with an unchecked exception of its
-     * own.
+     * decompression) from time to time. It may throw an unchecked exception to stop the reading.
      */
     public static History read(
             Path file, HistoryFormat format, Consumer<String> warnings, LongConsumer watch)

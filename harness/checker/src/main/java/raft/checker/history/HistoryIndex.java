@@ -31,8 +31,8 @@ import java.util.Objects;
 
 /**
  * An index for showing and filtering a history. The index is a table with one row per event. Its
- * columns are the fields that filters and charts need. From a plain JSON Lines file, complete
- * events are read only on demand.
+ * columns are the fields that filters and charts need. If the history is a plain JSON Lines file,
+ * the events stay on disk until they are needed.
  *
  * <p>For a large file the columns are saved beside it as {@code <file>.index}. They are reused
  * until the history's size or modification time changes. So a command such as {@code history show}
@@ -185,7 +185,7 @@ public final class HistoryIndex implements AutoCloseable {
                 if (++skipped <= WARNINGS_MAX) {
                     warnings.add(
                             !lines.ended
-                                    ? "the last line is cut off; all earlier lines are shown"
+                                    ? "the last line is cut off and is left out"
                                     : "line "
                                             + lineNumber
                                             + " cannot be read and is left out ("
@@ -253,8 +253,8 @@ public final class HistoryIndex implements AutoCloseable {
     }
 
     /**
-     * Gives a number to each distinct name in a column. A column has room for only {@code most}
-     * numbers.
+     * Gives a number to each distinct name in a column. {@code most} limits how many numbers there
+     * are.
      */
     private static final class Names<T> {
         private final Map<T, Integer> numbers = new HashMap<>();
@@ -533,7 +533,7 @@ public final class HistoryIndex implements AutoCloseable {
         return header;
     }
 
-    /** Returns what is odd about the file, one sentence each. */
+    /** Returns warnings about the file, such as unreadable lines. */
     public List<String> warnings() {
         return warnings;
     }

@@ -12,7 +12,7 @@ final class KeyPairs {
 
     /**
      * Returns the key and the value of a pair, or null if the value is not a pair. The pair may
-     * also be printed as a record {:key k :value v}.
+     * also have the form {:key k :value v}.
      */
     static @Nullable List<Value> of(Value value) {
         if (!(value instanceof Value.Seq(List<Value> pair)) || pair.size() != 2) {

@@ -42,7 +42,7 @@ final class OperationsJson {
     private final Cursor in;
     private final Consumer<HistoryEvent> events;
 
-    /** The process for the lock operations of each "clientId". */
+    /** Maps each "clientId" to the process that its lock operations share. */
     private final Map<Value, Long> lockProcesses = new HashMap<>();
 
     /**
@@ -221,7 +221,7 @@ final class OperationsJson {
             boolean register = field(input, "arg1") != null;
             return (register ? NUMBERED_REGISTER : NUMBERED_KV).get((int) number);
         }
-        throw in.errorAt(at, "the input needs an \"op\": a name, or Porcupine's number 0, 1 or 2");
+        throw in.errorAt(at, "the input needs an \"op\" that names the operation, such as \"get\"");
     }
 
     private static Value argument(String f, List<Value> input) {

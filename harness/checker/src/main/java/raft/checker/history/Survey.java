@@ -55,9 +55,9 @@ final class Survey {
      * writes them. Every invocation's value must be a pair. For a cas, the second element must be a
      * list, as in [key [old new]].
      *
-     * <p>At least one invocation must also show that the first element is a key. A read or cas
-     * shows this if that element is not nil. Any other operation shows this with the value [key
-     * nil]. (A versioned register has pairs too, but its reads are invoked with [nil nil].)
+     * <p>A versioned register has pairs too, but invokes its reads with [nil nil]. So a read's key
+     * must not be nil. Also, at least one invocation with a non-nil key must be a read, be a cas,
+     * or have the value [key nil].
      */
     boolean keyed() {
         return allPairs && shown;
@@ -72,7 +72,7 @@ final class Survey {
         return (keysApart ? apart : plain).model();
     }
 
-    /** Collects functions and results and suggests a model for them. */
+    /** Suggests a model from the names and values of the operations. */
     private static final class Suggestion {
         private final Set<String> functions = new HashSet<>();
         private boolean readLists;

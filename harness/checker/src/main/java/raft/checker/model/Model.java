@@ -53,7 +53,7 @@ public record Model(
         GENERAL,
         /** One value with read, write and cas, as in {@link Models#CAS_REGISTER}. */
         REGISTER,
-        /** One text with get, put, append, cas and delete, as in {@link Models#KEY_VALUE}. */
+        /** One string with get, put, append, cas and delete, as in {@link Models#KEY_VALUE}. */
         TEXT,
         /** Elements are only added. A read returns all of them, in any order. */
         GROW_ONLY_SET,
@@ -70,8 +70,8 @@ public record Model(
     }
 
     /**
-     * Returns a model whose step leads to one state, or to null if the operation is impossible. Its
-     * histories are not split into parts and none of its operations is pure.
+     * Creates a model from a {@code step} that returns the next state, or null if the operation is
+     * impossible. The model does not split histories into parts, and marks no operation as pure.
      */
     public static Model of(
             String name, Object initial, BiFunction<Object, Operation, @Nullable Object> step) {

@@ -83,10 +83,10 @@ public final class Models {
                     Model.Shape.UNORDERED_QUEUE);
 
     /**
-     * acquire → a fencing token; release. Only the process that holds the lock may release it. Each
-     * new token must be greater than all before it. An answer that is not a number is accepted too,
-     * for locks without tokens. The holder may acquire the lock again and gets the same token; one
-     * release frees it.
+     * acquire → a fencing token; release token (or nil). Only the process that holds the lock may
+     * release it. Each new token must be greater than all before it. An answer that is not a number
+     * is accepted too, for locks without tokens. The holder may acquire the lock again and gets the
+     * same token; one release frees the lock.
      */
     public static final Model LOCK =
             Model.of("lock", new LockState(false, 0, Long.MIN_VALUE, false), Models::lock)
@@ -113,7 +113,7 @@ public final class Models {
                                     operation.answered(operation.argument()) ? state : null)
                     .withPure(operation -> true);
 
-    /** All of the client protocol's operations on a key, in any mix. */
+    /** The whole key-value store of the lab's own node. */
     public static final Model STORE = StoreModel.MODEL;
 
     private static final Map<Model, Set<String>> FUNCTIONS = new HashMap<>();
@@ -162,7 +162,7 @@ public final class Models {
             throw new IllegalArgumentException(
                     "there is no model \""
                             + name
-                            + "\"; there are "
+                            + "\"; the models are "
                             + String.join(", ", NAMED.keySet()));
         }
         return model;

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The whole key-value store of the client protocol, as a user of the shell sees it.
+ * Models the whole key-value store that the lab's own node offers to clients.
  *
  * <p>A key holds a value, a list, a counter, a set, a queue or a lock. The first write decides the
- * kind, and the key keeps that kind until it is deleted. A write of another kind fails without any
- * effect, so the model never sees it.
+ * kind, and the key keeps that kind until it is deleted. A write of another kind fails, and the
+ * checker does not pass it to the model.
  *
  * <p>{@code lease-read} is checked like {@code read}, so a clock that drifts more than the lease
  * allows can show up as a violation. Any answer to {@code stale-read} and {@code keys} is accepted:
@@ -88,8 +88,7 @@ final class StoreModel {
         }
 
         /**
-         * @param token the newest fencing token. If no client has seen that token, this is a lower
-         *     bound for it
+         * @param token the newest fencing token, or a lower bound if no client has seen that token
          * @param known whether {@code token} is certainly the holder's. If an acquire got no
          *     answer, the holder's token may be greater
          */
@@ -112,8 +111,8 @@ final class StoreModel {
     }
 
     /**
-     * Returns whether an operation never changes the state. A read that returns a token may change
-     * the state, because later answers must agree with that token.
+     * Returns whether an operation never changes the state. Reading a lock may change the state:
+     * the read reveals the fencing token, and later answers must agree with that token.
      */
     private static boolean isPure(Operation operation) {
         return operation.outcome() == Outcome.REFUSED

@@ -233,8 +233,8 @@ class HistoryFilesTest {
     }
 
     /**
-     * Both files have a line that is longer than the read buffer. The operations in the JSON file
-     * are not ordered by time.
+     * Reads an EDN file and a JSON file, each with a line longer than the read buffer. The JSON
+     * operations are not ordered by time.
      */
     @Test
     void longFilesAreReadInPiecesAndSortedInParts() throws IOException {

@@ -97,9 +97,7 @@ final class StoreModelTest {
         assertThat(verdict()).isEqualTo(Verdict.Violation.class);
     }
 
-    /**
-     * The lock's last known token is 7. Then a request to acquire it times out but takes effect.
-     */
+    /** The lock's last known token is 7. The next acquire times out but takes effect. */
     @ParameterizedTest
     @CsvSource({
         "read, 57, 57, 58, true",

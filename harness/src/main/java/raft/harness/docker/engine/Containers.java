@@ -59,7 +59,7 @@ public final class Containers implements AutoCloseable {
 
     /**
      * Folder that both containers of a pod share. It holds the libraries that inject clock and disk
-     * faults (see docker/faults), and the files that control them.
+     * faults (source in the folder docker/faults), and the files that control them.
      */
     private static final String CONTROL_FOLDER = "/raftlab";
 
@@ -78,7 +78,7 @@ public final class Containers implements AutoCloseable {
 
     private static final String TLS_FOLDER = CONTROL_FOLDER + "/tls";
 
-    /** Environment that makes our node use TLS only, with the files in its pod. */
+    /** Environment that makes our node require TLS and use the certificates in its pod. */
     static final Map<String, String> TLS_ENVIRONMENT =
             Map.of(
                     "RAFT_TLS",
@@ -576,8 +576,8 @@ public final class Containers implements AutoCloseable {
     }
 
     /**
-     * Returns the last line of a node's log and the path of the whole log, to append to an error
-     * message.
+     * Returns the last line of a node's text output and the path of its log file, to append to an
+     * error message.
      */
     public String whatItSaid(String node) {
         Pod pod = pods.get(node);
@@ -590,13 +590,16 @@ public final class Containers implements AutoCloseable {
             return " (" + e.getMessage() + ")";
         }
         String tail = pod.log().tail(1).strip();
-        return (tail.isEmpty() ? "; its log is empty" : "; its last log line: " + tail)
+        return (tail.isEmpty() ? "; it printed nothing" : "; its last log line: " + tail)
                 + " (log: "
                 + runFolder.resolve("nodes").resolve(node).resolve("node.log")
                 + ")";
     }
 
-    /** Fetches the nodes' complete logs and removes everything of this run from the engine. */
+    /**
+     * Fetches the rest of the nodes' text output and removes everything of this run from the
+     * engine.
+     */
     @Override
     public void close() {
         List<CompletableFuture<Void>> ending = new ArrayList<>();

@@ -39,12 +39,12 @@ import java.util.stream.Stream;
  * Builds the images of a pod if they are missing. Their tags are hashes of the files they are built
  * from, so nothing is built twice and any edit causes a new build.
  *
- * <p>{@code raftlab/net} is Debian with the fault tools. {@code raftlab/node} has three layers:
+ * <p>{@code raftlab/net} is Debian with the fault tools. {@code raftlab/node} has three parts:
  * Debian's essential packages, the Java runtime, and the node's jar. A different jar (such as a
  * node with a planted bug) needs only one new small layer, which takes well under a second.
  *
- * <p>The Debian image is used if it is present. Otherwise it is pulled, or built from this
- * machine's packages ({@code docker/bootstrap}).
+ * <p>Both start from {@code debian:bookworm-slim}. If that image cannot be pulled or used, {@code
+ * docker/bootstrap} builds a replacement from this machine's packages.
  */
 public final class Images {
     private static final String DEBIAN = "debian:bookworm-slim";
@@ -154,9 +154,8 @@ public final class Images {
     }
 
     /**
-     * Waits until no other process builds this image, so that two runs do not build it twice. Each
-     * image locks its own byte of the lock file, so a long build does not hold up runs that need
-     * other images.
+     * Locks this image, so that two runs do not both build it. Each image locks its own byte of the
+     * lock file, so a long build does not hold up runs that need other images.
      */
     private Closeable lock(String tag) throws IOException {
         Files.createDirectories(cache);
@@ -407,7 +406,7 @@ public final class Images {
     }
 
     /**
-     * Runs one of our own programs on this machine, with one folder as its argument.
+     * Runs a program on this machine, with one folder as its argument.
      *
      * @return the first line that the program printed
      * @param failure turns the last line of standard error into an error message
@@ -434,7 +433,7 @@ public final class Images {
             try {
                 if (!process.waitFor(limit)) {
                     end(process);
-                    throw new EngineException(program + " did not end; see " + log);
+                    throw new EngineException(program + " did not end in time; see " + log);
                 }
             } catch (InterruptedException e) {
                 end(process);
@@ -467,7 +466,7 @@ public final class Images {
     }
 
     /**
-     * Imports an archive as an image. It uses a build that adds the archive, because the Docker
+     * Turns an archive into an image. This method uses a Dockerfile with ADD, because the Docker
      * client library's import command sends an empty body.
      */
     private void importImage(Path work, String archive, String tag) throws IOException {

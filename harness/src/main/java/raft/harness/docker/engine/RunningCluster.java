@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * the containers' labels and ports.
  *
  * @param run the run's ID
- * @param pid the process that started the cluster; no other can inject and heal faults
+ * @param pid the process that started the cluster; only that process can inject and heal faults
  * @param holder whether that process is alive: "lives", "dead" or "unknown"
  * @param record the folder of the run's files, or "" if unknown
  * @param clients client port of each node, as an address that is reachable from this machine

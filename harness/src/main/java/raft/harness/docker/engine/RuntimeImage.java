@@ -23,8 +23,8 @@ enum RuntimeImage {
     OWN_NODE("java.base,java.management,jdk.httpserver"),
 
     /**
-     * Runtime of other systems. It has all standard modules, and the JDK modules that libraries
-     * often use.
+     * Runtime of other stores under test. It has all standard modules, and the JDK modules that
+     * libraries often use.
      */
     ANY_SYSTEM("java.se,jdk.httpserver,jdk.management,jdk.net,jdk.unsupported");
 

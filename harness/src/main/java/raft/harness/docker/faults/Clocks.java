@@ -26,10 +26,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * all other nodes.
  *
  * <p>There are two modes (see {@code docker/faults/run}). In the first, the wall clock is wrong by
- * an offset, which can change while the process runs. In the second, all clocks run at a wrong
- * rate, which is fixed when the process starts. A node's offset is the sum of all its active jumps
- * and strobes (jumps that switch on and off). {@link Injector} must change all offsets on its
- * thread ({@link Lane}) for clocks, and a node's rate on its thread for that node.
+ * an offset, which can change while the process runs. In the second, all of the node's clocks
+ * drift: they run at a wrong rate, which can be set only when the process starts. A node's offset
+ * is the sum of all its active jumps and strobes (jumps that switch on and off). {@link Injector}
+ * must change all offsets in one thread (a {@link Lane}), and a node's rate in that node's lane.
  */
 final class Clocks {
 
@@ -42,7 +42,8 @@ final class Clocks {
     private static final long PAUSE_MILLIS = 50;
 
     /**
-     * On an idle machine the first sample is precise enough; a busy machine needs more attempts.
+     * On an idle machine the first clock reading is precise enough; a busy machine needs more
+     * attempts.
      */
     private static final long SAMPLE_TRIES = 30;
 
@@ -103,7 +104,7 @@ final class Clocks {
             try {
                 write(node);
             } catch (IOException e) {
-                // The next change tries again. If that fails too, the proof after healing shows it.
+                // The next change tries again.
                 assert e.getMessage() != null;
             }
         }
@@ -175,8 +176,7 @@ final class Clocks {
             pause(RATE_MILLIS);
             long asked = System.nanoTime();
             second = clock(node);
-            // A busy machine answers late: the node read its clock at some moment between question
-            // and answer.
+            // The node read its clock at some moment between the request and the reply.
             shortest = (asked - firstAnswered) / 1e9;
             longest = (System.nanoTime() - firstAsked) / 1e9;
         } while (first != null

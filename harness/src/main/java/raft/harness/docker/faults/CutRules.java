@@ -50,7 +50,7 @@ public final class CutRules {
         text.append("*filter\n:").append(CHAIN).append(" - [0:0]\n-F ").append(CHAIN).append('\n');
         peers.forEach((name, address) -> text.append(probe(name, address, "arrived", "")));
         if (peers.values().stream().anyMatch(address -> address.indexOf(':') >= 0)) {
-            // IPv6 neighbours find each other's link address with ICMPv6. (IPv4 uses ARP, which
+            // IPv6 neighbours find each other's MAC address with ICMPv6. (IPv4 uses ARP, which
             // these rules do not see.) Let these ICMPv6 packets pass. Otherwise a one-way cut
             // would block both directions.
             text.append(neighbourDiscovery(135)).append(neighbourDiscovery(136));
@@ -107,8 +107,8 @@ public final class CutRules {
     }
 
     /**
-     * Returns the shell command that installs the chain as the first rule of INPUT. A foreign rule
-     * before it could accept packets that must be dropped.
+     * Returns the shell command that installs the chain. The jump to it is the first rule of INPUT,
+     * so no other rule there can accept packets that must be dropped.
      *
      * @param tool "iptables" or "ip6tables"
      */
@@ -155,7 +155,7 @@ public final class CutRules {
         return "while " + tool + " -w -D INPUT -j " + CHAIN + " 2>/dev/null; do :; done;";
     }
 
-    /** Returns the command that prints the input of {@link #counts}. */
+    /** Returns the command whose output {@link #counts} parses. */
     static String countsCommand(String tool) {
         return tool + "-save -c -t filter | grep -e '-A " + CHAIN + " ' || true";
     }

@@ -184,8 +184,8 @@ final class Cuts {
     }
 
     /**
-     * Returns the percentage of lost packets for each link that is not cut. If several faults
-     * affect a link, their losses are combined.
+     * Returns the percentage of lost packets for each link that loses packets but is not cut. If
+     * several faults affect a link, their losses are combined.
      */
     private Map<Link, Double> loss() {
         Map<Link, Double> kept = new TreeMap<>();
@@ -252,10 +252,8 @@ final class Cuts {
             asExpected &= lost.isEmpty() && dropped.equals(blocked);
             String family = tool.equals("iptables") ? "IPv4" : "IPv6";
             evidence.add(
-                    family
-                            + " probes arrived and were dropped by the firewall on "
-                            + names(dropped));
-            evidence.add(family + " probes arrived and passed on " + names(open));
+                    "links where the firewall dropped " + family + " probes: " + names(dropped));
+            evidence.add("links where " + family + " probes passed the firewall: " + names(open));
             for (Map.Entry<Link, Double> wanted : loss.entrySet()) {
                 CutRules.Count count = counts.get(wanted.getKey());
                 double percent =
@@ -355,7 +353,7 @@ final class Cuts {
 
     private static String names(Set<Link> links) {
         return links.isEmpty()
-                ? "no link"
+                ? "none"
                 : links.stream().map(Link::toString).collect(Collectors.joining(", "));
     }
 }

@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Injects disk faults into one node. Files are damaged while the node is down. Other faults change
- * how the disk behaves while the node runs, through the library {@code docker/faults/disk.c}. The
- * library also records which bytes were synced. This class runs its commands in the pod's container
- * for network and faults, which sees the node's files at {@value #FILES}. Use this class only in
- * the node's {@link Lane}.
+ * Injects disk faults into one node. Some faults damage files while the node is down. Other faults
+ * change how the disk behaves while the node runs, through the library {@code
+ * docker/faults/disk.c}. The library also records which bytes were synced. This class runs its
+ * commands in the pod's container for network and faults, which sees the node's files at {@value
+ * #FILES}. Call this class only from the node's fault thread, its {@link Lane}.
  */
 public final class Disks {
 

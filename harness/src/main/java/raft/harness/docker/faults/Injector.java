@@ -79,8 +79,8 @@ public final class Injector implements AutoCloseable {
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
     /**
-     * Each entry says that a fault may make a node exit, even after the node restarts. While a node
-     * has an entry, its exit does not count as a crash.
+     * Nodes that may exit because of a fault, even after a restart. While a node is listed here,
+     * its exit does not count as a crash.
      */
     private final Set<Danger> dangers = ConcurrentHashMap.newKeySet();
 
@@ -227,7 +227,8 @@ public final class Injector implements AutoCloseable {
             case FaultAction.ClockReset ignored -> CompletableFuture.completedFuture(NOTHING_LEFT);
             case FaultAction.LogDamage damage ->
                     healOnEach(
-                            damage.nodes(), n -> proveRepaired(n, n.process.startIfEnded("runs")));
+                            damage.nodes(),
+                            n -> proveRepaired(n, n.process.startIfEnded("is healed")));
             case FaultAction.LostWrites(var names, int kept) ->
                     healOnEach(names, n -> n.process.restart(id));
             case FaultAction.FullDisk(var names) -> healDanger(id, names, n -> n.disks.empty(id));
@@ -235,7 +236,7 @@ public final class Injector implements AutoCloseable {
                     healOnEach(names, n -> n.disks.speedUp(id));
             case FaultAction.DiskErrors(var names) -> healDanger(id, names, n -> n.disks.mend(id));
             case FaultAction.FailedSync(var names) ->
-                    healDanger(id, names, n -> n.process.startIfEnded("runs"));
+                    healDanger(id, names, n -> n.process.startIfEnded("is healed"));
             case FaultAction.CpuQuota(var names, int percent) ->
                     healOnEach(names, n -> n.quotas.restoreCpu(id));
             case FaultAction.MemoryLimit(var names, long headroom) ->
@@ -246,7 +247,9 @@ public final class Injector implements AutoCloseable {
                                 FaultOutcome outcome = n.quotas.restoreMemory(id);
                                 return outcome.status() == Status.INSTALLED
                                         ? Findings.all(
-                                                List.of(outcome, n.process.startIfEnded("runs")))
+                                                List.of(
+                                                        outcome,
+                                                        n.process.startIfEnded("is healed")))
                                         : outcome;
                             });
             case FaultAction.AddVoter(String name) ->
@@ -433,7 +436,7 @@ public final class Injector implements AutoCloseable {
     }
 
     private static FaultOutcome tooManyDamaged(String node) {
-        return Findings.of(Status.SKIPPED, node + " is left alone: " + DamagedLogs.TOO_MANY);
+        return Findings.of(Status.SKIPPED, node + " was skipped: " + DamagedLogs.TOO_MANY);
     }
 
     /**

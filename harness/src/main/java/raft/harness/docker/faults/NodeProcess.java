@@ -90,8 +90,8 @@ final class NodeProcess {
     }
 
     /**
-     * Starts a node that this fault had killed, and describes the result. A node that refuses to
-     * run is a valid result here, not a failure of the harness.
+     * Starts a node that this fault had killed, and describes the result. The node may refuse to
+     * run; that is not a failure of the harness.
      */
     String tryStart(long fault, long timeoutMillis) throws IOException {
         killedBy.remove(fault);
@@ -200,7 +200,9 @@ final class NodeProcess {
             return work.run();
         } catch (IOException | RuntimeException e) {
             return found(
-                    Status.INDETERMINATE, "the Docker engine failed: " + Engine.rootMessage(e));
+                    Status.INDETERMINATE,
+                    "is in an unknown state because the Docker engine failed: "
+                            + Engine.rootMessage(e));
         }
     }
 
@@ -219,7 +221,7 @@ final class NodeProcess {
         harmed = true;
         engine.commands().killContainerCmd(pod.nodeContainer()).withSignal("KILL").exec();
         waitFor(() -> !isRunning(state()), KILL_MILLIS);
-        return proveDead("process " + before.getPidLong() + " got SIGKILL", true);
+        return proveDead("(process " + before.getPidLong() + ") got SIGKILL", true);
     }
 
     private FaultOutcome stopNow(long fault) throws IOException {
@@ -239,9 +241,9 @@ final class NodeProcess {
         boolean silent = portRefuses();
         return found(
                 gentle && silent ? Status.INSTALLED : Status.INDETERMINATE,
-                "process "
+                "(process "
                         + before.getPidLong()
-                        + " got SIGTERM; container is "
+                        + ") got SIGTERM; container is "
                         + after.getStatus()
                         + " with exit code "
                         + exitCode
@@ -332,11 +334,11 @@ final class NodeProcess {
         if (settled && status.reachable()) {
             return found(
                     Status.INSTALLED,
-                    how + " and answers: " + status.role() + " of term " + status.term());
+                    how + "; the node answers as " + status.role() + " in term " + status.term());
         }
         return found(
                 Status.INDETERMINATE,
-                how + " but does not answer (container is " + state().getStatus() + ")");
+                how + "; the node does not answer (container is " + state().getStatus() + ")");
     }
 
     private FaultOutcome pauseNow(long fault) throws IOException {
@@ -353,7 +355,7 @@ final class NodeProcess {
         boolean silent = !statuses.askNow(pod.node(), SILENCE_MILLIS).reachable();
         return found(
                 paused && silent ? Status.INSTALLED : Status.INDETERMINATE,
-                "container is "
+                "was told to pause; container is "
                         + (paused ? "paused" : "not paused")
                         + freezer(state)
                         + ", /status "
@@ -365,7 +367,7 @@ final class NodeProcess {
     private FaultOutcome resumeNow(long fault) throws IOException {
         ContainerState state = state();
         if (overtaken.remove(fault)) {
-            return found(Status.INSTALLED, "is not frozen any more: it was killed and started");
+            return found(Status.INSTALLED, "is not frozen any more: it was killed and restarted");
         }
         if (!pausedBy.remove(fault)) {
             return found(Status.SKIPPED, "was not frozen by this fault");

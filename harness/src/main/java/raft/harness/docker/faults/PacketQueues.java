@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
  * This replaces the kernel's netem, which many kernels lack.
  *
  * <p>As in {@link Cuts}, the iptables rules are computed from all active faults. If several faults
- * affect a link, they are applied one after another, and each can be healed alone. Use this class
- * only from the thread ({@link Lane}) that runs the network faults.
+ * affect a link, each packet passes through all of them. Each fault can be healed alone. Use this
+ * class only from the thread ({@link Lane}) that runs the network faults.
  */
 final class PacketQueues {
     static final String NO_QUEUE =
@@ -62,7 +62,7 @@ final class PacketQueues {
 
     /**
      * The faults that packets.c now applies in each node's pod, by queue number. Each receiver has
-     * its own queue. {@link PacketRules#stage} turns a fault into text.
+     * its own queue. The faults are stored in the format of {@link PacketRules#stage}.
      */
     private final Map<String, SortedMap<Integer, String>> running = new ConcurrentHashMap<>();
 
@@ -124,8 +124,8 @@ final class PacketQueues {
 
     private void applyAll() throws IOException {
         everyPod.check(this::apply);
-        // Reset the arrival counters last. When packets.c ends, it releases the packets that it
-        // still holds, and those must not count.
+        // Reset the arrival counters last. A change of the faults stops or restarts packets.c.
+        // The program then releases the packets that it holds, and those must not count.
         everyPod.check(this::countArrivals);
     }
 

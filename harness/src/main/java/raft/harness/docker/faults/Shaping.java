@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 /**
  * Limits the bandwidth of packets that leave a pod, with the kernel's htb queue. Each limited link
  * has its own class in the queue, so other links and clients are not slowed down. As in {@link
- * Cuts}, each change rebuilds a pod's rules from all active faults. Only the {@link Lane} that runs
- * the network faults may call the instance methods.
+ * Cuts}, each change rebuilds a pod's rules from all active faults. Call the instance methods only
+ * from the thread for network faults (see {@link Lane}).
  */
 final class Shaping {
     static final String NO_HTB =

@@ -31,8 +31,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs the user's client programs. The lab sends them operations as JSON lines, the same lines that
- * it sends to a {@code --bin} program. The programs forward the operations to the store under test.
+ * Runs copies of the user's client program. The lab sends them operations as JSON lines, the same
+ * lines that it sends to a {@code --bin} program. The programs forward the operations to the store
+ * under test.
  *
  * <p>A program gets one request at a time, so it needs no threads. Each program talks to one node,
  * and gets that node's name and address in the init message. If all programs of a node are busy,
@@ -54,7 +55,7 @@ public final class ClientPrograms implements SystemClients {
     private static final long PROBE_NANOS = 2_000_000_000L;
     private static final long PROBE_PAUSE_MILLIS = 100;
 
-    /** {@link #probe} uses this key plus the node's index. No workload uses these keys. */
+    /** {@link #probe} adds the node's index to this key. No workload uses these keys. */
     private static final long PROBE_KEY = 1_000_000_000;
 
     private final Program program;
@@ -69,8 +70,8 @@ public final class ClientPrograms implements SystemClients {
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
     /**
-     * Where clients send their writes after a write got error 11 (temporarily unavailable). The
-     * map's key is the node that the clients are assigned to.
+     * Redirects writes from one node to another. An entry is set when a write gets error 11
+     * (temporarily unavailable).
      */
     private final Map<String, Node> writeTo = new HashMap<>();
 
@@ -156,7 +157,7 @@ public final class ClientPrograms implements SystemClients {
         nodes.forEach((name, address) -> this.nodes.put(name, new Node(name, address)));
     }
 
-    /** Whether client programs can get this operation. */
+    /** Whether the lab can send this operation to a client program. */
     public static boolean serves(String function) {
         return JsonOperations.REQUESTS.contains(function) && !function.equals("echo");
     }
@@ -450,8 +451,8 @@ public final class ClientPrograms implements SystemClients {
      * Tries a read, a write and a cas at one node. Retries the read and the write until the
      * deadline. Returns what is wrong, or "".
      *
-     * @param refusing receives a more specific message if this node refuses writes; the user sees
-     *     it only if another node works
+     * @param refusing this method adds an error text to it if the node refuses writes. If another
+     *     node works, the user sees that text instead of the return value
      */
     private String probe(String node, long deadline, Map<String, String> refusing) {
         Value key = Value.of(PROBE_KEY + names().indexOf(node));

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Starts a program briefly before the run, to learn what it can do. */
+/** Starts a program once before the run, to learn what it can do. */
 public final class Contact {
     /** Time limit for the answer to init, the same as in Maelstrom. */
     static final long INIT_MILLIS = 10_000;

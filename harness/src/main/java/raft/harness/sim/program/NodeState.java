@@ -181,7 +181,7 @@ final class NodeState {
      * Records an append_entries request that this node accepted.
      *
      * @param sender the leader
-     * @param request its body, with prev_log_index, entries and leader_commit
+     * @param request the request's body, with prev_log_index, entries and leader_commit
      */
     void accepted(String sender, JsonNode request, long millis) {
         if (!reports) {

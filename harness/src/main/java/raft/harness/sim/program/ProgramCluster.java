@@ -57,8 +57,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     private static final List<String> SERVICES = List.of("lin-kv", "seq-kv", "lww-kv", "lin-tso");
 
     /**
-     * Maximum extra delay of the second copy of a duplicated message. The delay matters: some bugs
-     * show only if a copy of an old AppendEntries arrives after newer ones.
+     * Maximum extra delay of the second copy when a fault duplicates a message. Some bugs show only
+     * if a copy of an old AppendEntries arrives after newer ones.
      */
     private static final long LATE_COPY_NANOS = 1_000_000_000;
 
@@ -86,8 +86,9 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     private Judgment broken = Judgment.VALID;
 
     /**
-     * Where clients send their writes after a write was refused or got no answer. The key is the
-     * node that a client is assigned to; the value is the node to use instead.
+     * Where clients send their writes after a write timed out or got the answer "temporarily
+     * unavailable". The key is the node that a client is assigned to; the value is the node to use
+     * instead.
      */
     private final Map<String, ProgramNode> writeTo = new HashMap<>();
 
@@ -352,8 +353,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
                             + code
                             + ", which Maelstrom does not define; they may have happened");
         }
-        // A read changes nothing, so the client may repeat it at the next node. A refused write
-        // ends here: a retry elsewhere would hide a node that refuses a write but still applies it.
+        // If a node is "temporarily unavailable", the client repeats a read at the next node. It
+        // never repeats a write: that would hide a node that refuses a write but still applies it.
         // The client sends its later writes to the next node.
         if (answer.another()) {
             ProgramNode next = after(request.node);

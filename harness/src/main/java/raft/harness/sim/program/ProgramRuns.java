@@ -71,8 +71,8 @@ public final class ProgramRuns {
     }
 
     /**
-     * Like {@link #code}, but for time travel. While a node gets the same input as in the previous
-     * run, its answers are replayed from {@link StepMemory}.
+     * Like {@link #code}, but for time travel. As long as a node gets the same input as in the
+     * previous run, its answers are replayed from {@link StepMemory}.
      */
     public NodeCode travelCode() {
         StepMemory memory = new StepMemory();
@@ -80,9 +80,9 @@ public final class ProgramRuns {
     }
 
     /**
-     * Runs a node's program in a folder of its own. Going back in time deletes the cluster's
-     * folder, but the program may keep running. Each answer includes what the program printed on
-     * standard error, so that {@link StepMemory} remembers that text too.
+     * Runs a node's program in a folder of its own, because going back in time deletes the
+     * cluster's folder while the program may still be running. Each answer includes what the
+     * program printed on standard error, so that {@link StepMemory} remembers that text too.
      */
     private StepNode apart(ProgramNode node) {
         Path folder = temporaryFolder();
@@ -207,7 +207,7 @@ public final class ProgramRuns {
                 null);
     }
 
-    /** Returns the scenario of a seed in a chapter of the course. */
+    /** Generates a scenario from a seed, with the settings of one of the course's chapters. */
     Scenario scenario(long seed, Chapter of, long runMillis) {
         SimOptions options = SimOptions.swarm(seed).withNodes(of.nodeCount);
         return new Scenario(
@@ -227,7 +227,7 @@ public final class ProgramRuns {
         boolean someAreSlow =
                 network.slowPermille() > 0 && network.slowMaxNanos() > network.maxNanos();
         return String.format(
-                "workload %s, %d nodes, %d planned faults; messages take up to %.1f ms%s;"
+                "workload %s, %d nodes, %d planned faults; most messages take up to %.1f ms%s;"
                         + " %.1f %% are lost, %.1f %% arrive twice",
                 scenario.workload(),
                 scenario.options().nodeCount(),

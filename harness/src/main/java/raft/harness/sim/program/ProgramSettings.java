@@ -16,7 +16,8 @@ import java.util.List;
  *     protocol extension (see {@link Abilities})
  * @param killsAll whether kills are allowed even if the program keeps its state only in memory
  * @param network delays, losses and duplicates that happen without any fault
- * @param folder folder in which the processes run, with their disks, logs and messages
+ * @param folder working folder of the processes; it holds their saved state, their log files and a
+ *     record of their messages
  * @param chapter a chapter of docs/course that adds rules to check, or null
  */
 public record ProgramSettings(

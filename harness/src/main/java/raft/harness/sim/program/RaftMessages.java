@@ -57,8 +57,8 @@ final class RaftMessages {
     private long messageCount;
 
     /**
-     * @param number tells when the request was sent, as a position among all messages. For a
-     *     request in {@link Unanswered}, it tells when the request was received.
+     * @param number a sequence number that tells when the request was sent. In {@link Unanswered},
+     *     the number tells when the request was received.
      */
     record Request(long number, JsonNode body) {}
 
@@ -180,7 +180,7 @@ final class RaftMessages {
             return Judgment.VALID;
         }
         boolean sameTerm = answer.path("term").asLong(-1) == election.term;
-        // A vote that names another term counts only if it has in_reply_to.
+        // A vote from a different term counts only if its message has in_reply_to.
         if (sameTerm || !answer.has("term") || answer.has("in_reply_to")) {
             election.voters.add(voter);
         }
@@ -291,7 +291,7 @@ final class RaftMessages {
     }
 
     /**
-     * Remembers what a follower acknowledged. A heartbeat acknowledges nothing, because some
+     * Remembers what a follower acknowledged. An accepted heartbeat does not count, because some
      * correct programs accept heartbeats without checking prev_log_index.
      */
     private void accepted(ProgramNode follower, Request request, long number) {
@@ -321,7 +321,7 @@ final class RaftMessages {
         }
     }
 
-    /** Returns the index of the last entry that an append_entries request confirms. */
+    /** Returns the index at which an append_entries request ends. */
     private static long lastIndex(JsonNode request) {
         return request.path("prev_log_index").asLong(0) + request.path("entries").size();
     }
@@ -332,9 +332,9 @@ final class RaftMessages {
     }
 
     /**
-     * Checks a follower that rejects entries: the follower must not have acknowledged the entry at
-     * prev_log_index. But if the leader sent a wrong prev_log_term for that entry, the violation
-     * blames the leader.
+     * Checks a rejection. A follower must not reject a request if it has acknowledged the entry at
+     * prev_log_index. If the leader sent a wrong prev_log_term for that entry, the lab blames the
+     * leader instead.
      */
     private Judgment rejected(
             ProgramNode follower, ProgramNode leader, Request request, JsonNode answer) {
@@ -399,12 +399,12 @@ final class RaftMessages {
                         + " in term "
                         + known.term
                         + killed(node, known.life)
+                        + ", but "
+                        + now
                         + (late == null
                                 ? ""
-                                : ", then accepted an older append_entries that ends at index "
-                                        + lastIndex(late))
-                        + ", but "
-                        + now);
+                                : ", after it accepted an older append_entries that ends at index "
+                                        + lastIndex(late)));
     }
 
     private static Judgment violation(String rule, String words) {

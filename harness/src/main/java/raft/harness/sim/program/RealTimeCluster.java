@@ -37,12 +37,12 @@ public final class RealTimeCluster extends ProgramCluster {
 
     private static final long SECOND_NANOS = 1_000_000_000;
 
-    /** At the end of a run, a program that still runs this long after SIGTERM is killed. */
+    /** At the end of a run, the lab waits this long after SIGTERM before it kills a program. */
     private static final long END_MILLIS = 1_000;
 
     /**
-     * Maximum number of lines that a program has not read yet. More lines mean that the program
-     * hangs or floods itself with messages.
+     * Maximum number of input lines that may wait for a program. More lines are a sign that the
+     * program hangs or floods itself with messages.
      */
     private static final int UNREAD_MAX = 100_000;
 
@@ -115,7 +115,8 @@ public final class RealTimeCluster extends ProgramCluster {
                     && cluster.nodes.stream().anyMatch(node -> !node.ready)) {
                 cluster.turn(cluster.nowNanos() + SECOND_NANOS);
             }
-            // Only errors unrelated to Raft fail the start. A broken rule of Raft is a violation.
+            // Throw only for errors unrelated to Raft, such as a crash. The run reports a broken
+            // rule of Raft as a violation.
             Judgment broken = Judgment.merge(cluster.brokenRules());
             if (broken.rule().equals(RULE)) {
                 throw new IOException(broken.words());
@@ -159,9 +160,7 @@ public final class RealTimeCluster extends ProgramCluster {
         return completions.pollFirst();
     }
 
-    /**
-     * Handles all events that are due, then waits for messages until the given time at the latest.
-     */
+    /** Handles due events and incoming messages. Waits until {@code untilNanos} at most. */
     private void turn(long untilNanos) throws InterruptedException {
         while (!agenda.isEmpty() && agenda.first().timeNanos() <= nowNanos()) {
             happen(agenda.removeFirst().what());

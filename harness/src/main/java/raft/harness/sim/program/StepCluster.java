@@ -433,7 +433,7 @@ class StepCluster extends ProgramCluster implements Steppable {
             case Event.Change(Event.FaultChange change) ->
                     (change.inject ? "inject " : "heal ") + change.fault.action();
             case Event.InitDue due -> due.node() + " reaches the deadline for answering init";
-            case Event.Look() -> "the harness looks at the nodes";
+            case Event.Look() -> "the harness reads the nodes' status";
         };
     }
 

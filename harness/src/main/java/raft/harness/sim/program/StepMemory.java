@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * <p>Going back creates a new cluster, which replays the run. As long as a node receives the same
  * input lines as before, it gives the remembered answers. When a line differs or no answer is left,
  * a real process takes over. A process of an earlier cluster is reused if it has handled exactly
- * the lines so far. Otherwise a new process receives all earlier lines again.
+ * the replayed lines. Otherwise a new process starts and first receives those lines.
  */
 final class StepMemory {
     private enum Kind {
@@ -105,7 +105,7 @@ final class StepMemory {
             return running;
         }
 
-        @SuppressWarnings("ReferenceEquality") // Equal entries may have different predecessors.
+        @SuppressWarnings("ReferenceEquality") // Equal entries may belong to different runs.
         private @Nullable StepNode unpark() {
             synchronized (StepMemory.this) {
                 Parked waiting = parked.get(name);

@@ -74,7 +74,7 @@ final class StepRules {
     /**
      * Checks a step.
      *
-     * @param received the message that the node has handled, or null if it was woken
+     * @param received the message that the node has handled, or null if its timer fired
      */
     void stepped(
             ProgramNode node,

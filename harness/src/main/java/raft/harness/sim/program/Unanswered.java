@@ -21,7 +21,7 @@ final class Unanswered {
     private final List<Request> requests = new ArrayList<>();
     private final List<JsonNode> answers = new ArrayList<>();
 
-    /** False if the program does not send one answer per request. */
+    /** False once the program has sent an extra answer, or left very many requests unanswered. */
     private boolean pairs = true;
 
     void received(Request request) {

@@ -6,10 +6,10 @@ import raft.harness.faults.ActiveFault;
 /**
  * An input to the simulation, such as a request or a fault, and its position among the events.
  *
- * @param afterEvent number of events that had happened before
+ * @param afterEvent number of events before this input
  * @param timeNanos time on the virtual clock
- * @param byHand true if the user requested this, false if it belongs to the original run that the
- *     shell command 'load' opened
+ * @param byHand true if this input was added in the shell; false if it comes from the original run,
+ *     which the user opened with 'load'
  * @param words the shell command that repeats this input; "" if the input comes from the original
  *     run or from a workload
  */

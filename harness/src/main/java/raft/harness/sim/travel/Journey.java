@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 
 /**
  * A saved session with a simulated cluster. It holds the options, each {@link Decision} (a request,
- * a fault or a changed event), and the user's position among the events. The same journey always
- * gives the same events.
+ * a fault or a changed event), and the user's position among the events. Every replay gives the
+ * same events, unless the node's code has changed.
  *
  * @param plant the node's planted bug, or null for the correct node
  * @param eventCount the user's position: how many events had happened when the journey was saved
@@ -85,7 +85,7 @@ public record Journey(
                 }
                 trace.accept(moment);
             }
-            // The loop can overshoot eventCount if a decision runs a pending event early.
+            // One step may run several events, so the loop can overshoot eventCount.
             boolean same =
                     reached && travel.eventCount() == eventCount && travel.digest() == digest;
             long until = travel.lastDecisionNanos() + AFTERWARDS_NANOS;
@@ -129,7 +129,7 @@ public record Journey(
                         BUDGET));
     }
 
-    /** Records what the clients saw, without the faults. */
+    /** Records a history of only the clients' operations. */
     private static final class Clients implements Travel.Listener {
         private final List<HistoryEvent> events = new ArrayList<>();
         private final Set<Long> open = new HashSet<>();

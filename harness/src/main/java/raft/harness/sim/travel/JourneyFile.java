@@ -44,7 +44,7 @@ public final class JourneyFile {
     /**
      * The content of the file.
      *
-     * @param kind distinguishes a journey from a scenario
+     * @param kind distinguishes this file from a {@link ScenarioFile}
      * @param digest in hexadecimal, because some JSON readers cannot represent 64-bit numbers
      */
     record Document(
@@ -105,7 +105,7 @@ public final class JourneyFile {
         Files.writeString(file, JSON.writeValueAsString(document) + "\n");
     }
 
-    /** Returns whether the file is a journey, and not for example a scenario. */
+    /** Returns whether the file is a journey. */
     public static boolean isOne(Path file) {
         try {
             return Files.isRegularFile(file)
@@ -130,7 +130,7 @@ public final class JourneyFile {
                             ScenarioFile.completed(JSON.readTree(Files.readAllBytes(file))),
                             Document.class);
             if (document == null || document.schema != SCHEMA || !KIND.equals(document.kind)) {
-                throw new IOException(file + " is not a journey of schema " + SCHEMA);
+                throw new IOException(file + " is not a saved session of schema " + SCHEMA);
             }
             return new Journey(
                     document.plant,
@@ -139,9 +139,9 @@ public final class JourneyFile {
                     document.eventCount,
                     Long.parseUnsignedLong(document.digest, 16));
         } catch (JacksonException e) {
-            throw new IOException(file + " is not a journey: " + e.getOriginalMessage(), e);
+            throw new IOException(file + " is not a saved session: " + e.getOriginalMessage(), e);
         } catch (IllegalArgumentException | NullPointerException e) {
-            throw new IOException(file + " is not a journey: " + e.getMessage(), e);
+            throw new IOException(file + " is not a saved session: " + e.getMessage(), e);
         }
     }
 

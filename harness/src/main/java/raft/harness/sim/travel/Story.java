@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Tells how an event came about, in plain sentences. It follows the causes back to a request from
- * outside or to a timer that expired. If a timer expired because a node heard nothing, it also
- * explains the silence.
+ * outside or to a timer that expired. If a timer expired because a node heard nothing, the story
+ * also explains the silence.
  */
 public final class Story {
     /** One sentence, without a full stop, and the event that it describes. */
@@ -161,7 +161,7 @@ public final class Story {
                 .anyMatch(change -> List.of("role", "votedFor").contains(change.field()));
     }
 
-    /** Describes the most important change of an event, or returns "". */
+    /** Describes the most important change that an event caused, or returns "". */
     private String words(Moment moment) {
         boolean isVote =
                 moment.changes().stream()
@@ -220,8 +220,8 @@ public final class Story {
     }
 
     /**
-     * Describes a change of a node's process state, such as up or down. One fault can change
-     * several nodes in the same way.
+     * Describes a change of a node's process state, such as up or down. Names all nodes whose state
+     * changed in the same way.
      */
     private static String state(Moment moment, Change change) {
         List<String> nodes =
@@ -272,8 +272,8 @@ public final class Story {
                             ? node
                                     + " stopped being the leader"
                                     + (isTimer
-                                            ? ", because it could not reach a majority or write to"
-                                                    + " its disk"
+                                            ? ", because it could not reach a majority or could not"
+                                                    + " write to its disk"
                                             : from == null
                                                     ? ""
                                                     : ", because of a message from " + from)
@@ -328,7 +328,7 @@ public final class Story {
         return -1;
     }
 
-    /** Describes the fault that kept messages from arriving in this period, or returns "". */
+    /** Describes a fault that explains why {@code to} heard nothing, or returns "". */
     private String reason(String from, String to, long heardNanos, long nowNanos) {
         List<ActiveFault> active = new ArrayList<>();
         for (Decision decision : travel.decisions()) {

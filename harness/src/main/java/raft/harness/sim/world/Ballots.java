@@ -47,7 +47,7 @@ final class Ballots {
 
     /**
      * Whether the node started an election in the current step without being a voter. A later write
-     * of the same step can still make it a voter, see {@link #logMayHaveChanged}.
+     * to the log in the same step can still make it a voter, see {@link #logMayHaveChanged}.
      */
     private boolean standsWithoutVote;
 
@@ -118,7 +118,7 @@ final class Ballots {
     void stepEnded(SimNode node, Raft raft, long localNanos, List<Event> events) {
         Shadow.Copy memory = node.shadow.memory;
         logMayHaveChanged(node);
-        // A node that is not a voter must not depose a leader (thesis §4.2.1).
+        // Only a voter, or a node whose removal is not committed yet, may start an election.
         if (standsWithoutVote) {
             watch.broken(
                     "election (thesis §4)",
@@ -139,7 +139,8 @@ final class Ballots {
                             + termBefore
                             + " before, "
                             + memory.term
-                            + " after) because of a vote request, although it knew a live leader");
+                            + " after) because of a vote request, although it knew that a leader"
+                            + " was alive");
         }
         for (Event event : events) {
             if (!(event instanceof Event.Receive(NodeId from, Message message))) {
@@ -244,9 +245,9 @@ final class Ballots {
     }
 
     /**
-     * Checks that a voter does not vote while a leader's lease may be valid (thesis §6.4.1). Within
-     * an election timeout after it heard from a leader, a node must not vote, even if it has seen a
-     * higher term since. The exception is an election during a leadership transfer.
+     * Checks that a voter does not vote while a leader's lease may be valid (thesis §6.4.1). After
+     * a node hears from a leader, it must wait an election timeout before it votes, even if it sees
+     * a higher term. The exception is an election during a leadership transfer.
      */
     private void keepsPromise(
             SimNode voter, LogWrite.HardState state, Message.@Nullable VoteRequest request) {

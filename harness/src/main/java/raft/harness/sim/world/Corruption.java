@@ -16,10 +16,10 @@ final class Corruption {
     private Corruption() {}
 
     /**
-     * Flips one bit of the message's frame and decodes it. Returns "" if the codec detected the
-     * error, otherwise a sentence about the wrong message that it decoded.
+     * Flips one bit of the message's frame and decodes it. Returns "" if the codec delivers no
+     * message, otherwise a sentence about the wrong message that it decoded.
      *
-     * @param key random key that chooses the bit
+     * @param key random number that chooses the bit
      */
     static String accepted(Message message, long key) {
         ByteBuffer frame = ByteBuffer.allocate(PeerCodec.frameBytesBound(message));

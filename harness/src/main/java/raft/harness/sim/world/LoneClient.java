@@ -179,8 +179,8 @@ final class LoneClient {
     }
 
     /**
-     * Returns whether the store may have evicted this session. To be lenient, this check accepts an
-     * eviction once the number of sessions used after this one reaches half of the store's limit.
+     * Returns whether the store may have evicted this session. The check is lenient: it returns
+     * true if the sessions used after this one would fill half of the store's session table.
      */
     private boolean mayBeEvicted() {
         List<Entry> log = world.watch.committed();
@@ -355,7 +355,7 @@ final class LoneClient {
 
     private void closing(Bytes key) {
         steps.add(new Step(() -> new Request.Session.KeepAlive(session), DONE::equals));
-        // If the first answer is lost, the session is already closed at the second attempt.
+        // If the answer to Close is lost, the retry finds the session already closed.
         steps.add(
                 new Step(
                         () -> new Request.Session.Close(session),

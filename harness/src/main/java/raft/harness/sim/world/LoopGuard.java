@@ -5,8 +5,7 @@ package raft.harness.sim.world;
  *
  * <p>{@link raft.harness.sim.NodeCode} inserts a call of {@link #tick} at every backward jump in
  * the code of such a node. The counter is not synchronized, because each class loader for the
- * node's code has its own counter, and normally only one thread uses it. Time travel may add a
- * second thread, but an extra reset does no harm.
+ * node's code has its own counter, and normally only one thread uses it.
  */
 public final class LoopGuard {
     /**

@@ -17,10 +17,11 @@ import java.util.List;
 
 /**
  * A copy of a node's Raft state that the simulator derives from the node's disk writes: the state
- * in memory, and the part of it that is durable. The checks compare the node's behaviour with it.
+ * in memory, and the part of it that is durable. The checks compare the node's behaviour with this
+ * copy.
  */
 final class Shadow {
-    /** A hard state and a log. */
+    /** A term, a vote and a log. */
     static final class Copy {
         long term;
         @Nullable NodeId votedFor;
@@ -183,7 +184,7 @@ final class Shadow {
 
     /**
      * Returns whether this node uses a configuration that the other node's log lacks, although that
-     * log has entries of a later term.
+     * log has entries of a later term than the configuration.
      */
     boolean hasMembersOverruledBy(Shadow other) {
         long term = memory.termAt(membersIndex());
@@ -263,7 +264,7 @@ final class Shadow {
     }
 
     /**
-     * Where this member's log ended when it lost its disk; null if it has not lost its disk or is
+     * The end of the log on the disk that this member lost; null if the node has lost no disk or is
      * no longer a member. The other nodes reject the votes and acknowledgements of a member that
      * lost its disk.
      */
@@ -433,9 +434,9 @@ final class Shadow {
         if (base == copy.base) {
             return copy.log.subList(base, copy.log.size()).equals(recovered.entries());
         }
-        // The base indexes may differ in only one case: the process saved a snapshot, but ended
-        // before it recorded that the log begins after that snapshot. If the old log does not match
-        // the snapshot, recovery drops that log.
+        // The two logs may begin at different indexes in only one case: the process saved a
+        // snapshot that does not match its log, and ended before it dropped that log. Recovery
+        // then drops the log.
         return snapshot != null
                 && base == snapshot.index()
                 && recovered.entries().isEmpty()

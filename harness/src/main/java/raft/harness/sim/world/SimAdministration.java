@@ -47,7 +47,8 @@ final class SimAdministration {
      *
      * @param term the newest term
      * @param node the node that the fault adds or removes; null if it has not chosen one yet
-     * @param appliedIndexes the nodes' applied indexes, which their new snapshots must reach
+     * @param appliedIndexes each node's applied index; if the fault requests a snapshot, the
+     *     snapshot must reach this index
      */
     private record Begun(long term, @Nullable SimNode node, TreeMap<String, Long> appliedIndexes) {
         Begun changed(SimNode changed) {
@@ -302,9 +303,9 @@ final class SimAdministration {
     }
 
     /**
-     * Returns whether the leader's newest configuration contains the node, or there is no leader.
-     * The committed configuration is not enough: a new leader may not know yet that the node's
-     * addition is committed.
+     * Returns true if the leader's newest configuration contains the node, or if there is no
+     * leader. The committed configuration is not enough: a new leader may not know yet that the
+     * node's addition is committed.
      */
     private boolean isNamedByTheLeader(SimNode node) {
         SimNode leader = leader();
@@ -356,7 +357,7 @@ final class SimAdministration {
                     to
                             + " leads term "
                             + leader.life.raft.term()
-                            + "; the previous term was "
+                            + "; the term before the request was "
                             + start.term);
         }
         if (leader != null && leader != target && isTimeToAsk(change)) {
@@ -385,7 +386,8 @@ final class SimAdministration {
         return missing.isEmpty() && change.step() > 0
                 ? outcome(
                         Status.INSTALLED,
-                        "the snapshots reach at least these indexes: " + start.appliedIndexes)
+                        "applied indexes when the snapshots were requested: "
+                                + start.appliedIndexes)
                 : late(change, missing + " took no snapshot");
     }
 

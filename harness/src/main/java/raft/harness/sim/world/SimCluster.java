@@ -63,8 +63,8 @@ public final class SimCluster implements Steppable {
     private static final int ENCODED_SHARE = 8;
 
     /**
-     * Share of the TimeoutNow messages that are slow in runs with simulated operators ({@link
-     * SimUpkeep}). These messages are rare, and dangerous only if they arrive late.
+     * Share of TimeoutNow messages that are slow in runs with simulated operators ({@link
+     * SimUpkeep}). The share is high because TimeoutNow is rare, and dangerous only if it is late.
      */
     private static final int SLOW_HANDOVER_PERMILLE = 400;
 
@@ -369,7 +369,7 @@ public final class SimCluster implements Steppable {
         return options.upkeep().leaseDriftPercent() >= 0;
     }
 
-    /** Returns the index of the node that gets the slowest clock in runs with leases. */
+    /** Returns the number of the node that gets the slowest clock in runs with leases. */
     int slowestNumber() {
         return Keyed.below(Keyed.key(options.seed(), Purpose.DRIFT, -1, 0, 0), options.nodeCount());
     }
@@ -396,8 +396,8 @@ public final class SimCluster implements Steppable {
     }
 
     /**
-     * Returns the initial member {@code steps} places after {@code name}, wrapping around. If that
-     * node is not a voter any more, returns some voter.
+     * Returns the initial member that comes {@code steps} places after {@code name}, wrapping
+     * around. If that node is not a voter any more, returns some voter.
      */
     SimNode memberAfter(String name, int steps) {
         List<String> names = nodes();
@@ -522,7 +522,7 @@ public final class SimCluster implements Steppable {
         SimNode node = happening.node();
         SimNode.Life life = happening.life();
         if (life != null && node != null && node.life != life) {
-            return; // The process of this event has ended.
+            return; // The event belongs to a node process that has ended.
         }
         eventCount++;
         digest =
@@ -652,7 +652,7 @@ public final class SimCluster implements Steppable {
         }
     }
 
-    /** A node's role, term or leader changed. */
+    /** Adds a change of a node's role, term or leader to the trace. */
     void note(SimNode node, Effect.Transition transition) {
         if (trace != null) {
             trace.event(
@@ -691,7 +691,7 @@ public final class SimCluster implements Steppable {
 
     /**
      * Replaces the disk of a member with an empty one, unless too few intact logs would be left.
-     * The operators then remove the member.
+     * The simulated operators then remove the member.
      *
      * <p>This method also does nothing in two cases that our node cannot handle:
      *
@@ -752,7 +752,9 @@ public final class SimCluster implements Steppable {
             census.reached(Sometimes.ALL_DOWN);
         }
         return node.id
-                + (losesPower ? " lost its power and its unsynced data" : " is no longer running");
+                + (losesPower
+                        ? " lost power and perhaps some unsynced data"
+                        : " is no longer running");
     }
 
     /**
@@ -904,7 +906,7 @@ public final class SimCluster implements Steppable {
         killMinorityForGood();
         if (!waitFor(RECOVERY_TIMEOUTS * timeout, this::isConverged)) {
             liveness(
-                    "the nodes of a bare majority did not agree on a leader and a state",
+                    "after a minority was killed, the others did not agree on a leader and a state",
                     RECOVERY_TIMEOUTS);
             return;
         }

@@ -24,12 +24,12 @@ import java.util.TreeSet;
  * A node's simulated disk. It holds the data that a running process reads (the page cache), and
  * knows which part of it would survive a power loss.
  *
- * <p>An fsync without metadata takes virtual time. The caller gets a {@link #syncMark} when the
- * fsync begins, and calls {@link #completeSync} when it ends. If the power fails in between, any
- * part of the unsynced data may be lost.
+ * <p>An fsync without metadata (fdatasync) takes virtual time. The simulated node calls {@link
+ * #syncMark} when the fsync begins, and {@link #completeSync} when it ends. If the power fails in
+ * between, any part of the unsynced data may be lost.
  *
- * <p>An fsync with metadata or of the directory is complete at once. A power loss may undo the
- * creation, renaming or deletion of any file since the last fsync of the directory.
+ * <p>All other fsyncs complete at once. A power loss may undo the creation, renaming or deletion of
+ * any file since the last fsync of the directory.
  */
 final class SimDisk implements Disk {
     static final int SECTOR_BYTES = 512;
@@ -435,8 +435,8 @@ final class SimDisk implements Disk {
     }
 
     /**
-     * Flips a bit in the first half of a random file's data, but before the newest write, so that
-     * valid records follow the damage.
+     * Flips a bit in the first half of a random file's data. The file's newest write stays intact,
+     * so that valid records follow the damage.
      */
     String flipOldBit(long key) {
         List<String> candidates = new ArrayList<>();

@@ -31,16 +31,16 @@ final class SimFaults {
     /** Time between two steps of a rolling restart. */
     private static final long ROLLING_STEP_NANOS = 300_000_000;
 
-    /** How long a fault that interrupts a write or sync waits for the node to start one. */
+    /** Some faults interrupt a write or a sync. They wait this long for the node to start one. */
     private static final long WRITE_TIMEOUT_NANOS = 200_000_000;
 
     /**
-     * A power loss may wait for a new log segment only if segments are at most this large. Larger
-     * segments rarely fill up within {@link #SEGMENT_TIMEOUT_NANOS}.
+     * If log segments are at most this large, a power loss may be delayed until the node starts a
+     * new one. Larger segments rarely fill up within {@link #SEGMENT_TIMEOUT_NANOS}.
      */
     private static final int SMALL_SEGMENT_BYTES = 16 << 10;
 
-    /** How long a power loss waits until the node starts a new segment of its log. */
+    /** If the node starts no new log segment within this time, it loses power anyway. */
     private static final long SEGMENT_TIMEOUT_NANOS = 1_000_000_000;
 
     /** Size of a message without its entries. */
@@ -112,7 +112,7 @@ final class SimFaults {
         return administration.removesLost();
     }
 
-    /** Heals all faults at once, without evidence. */
+    /** Heals all link, clock and disk faults at once. Reports no results. */
     void clear() {
         for (int[] row : cutCount) {
             java.util.Arrays.fill(row, 0);
@@ -202,7 +202,7 @@ final class SimFaults {
                 onLinks(links, active, true);
                 evidence.add(
                         links.size()
-                                + " links are cut and restored in turn, every "
+                                + " links switch between cut and working every "
                                 + periodMillis / 2
                                 + " ms");
             }

@@ -51,8 +51,8 @@ import java.util.function.Function;
 
 /**
  * A simulated machine. Its disk survives restarts of its process. The process runs the node's own
- * {@link NodeCore} in virtual time. This class replaces the threads around it: the timer, the
- * writer of the log, and the thread for snapshots.
+ * {@link NodeCore} in virtual time. This class replaces the node's threads: the timer, the log
+ * writer and the snapshot thread.
  */
 final class SimNode {
     /**
@@ -77,11 +77,15 @@ final class SimNode {
 
     private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000;
 
-    /** If recovery may have changed the log, this many syncs each run a {@link Survival} check. */
+    /**
+     * If recovery may have changed the log, a {@link Survival} check runs after each of this many
+     * syncs.
+     */
     private static final int DOUBTFUL_SYNCS = 6;
 
     /**
-     * After a segment was replaced, this many segment deletions each run a {@link Survival} check.
+     * Once a segment was replaced, a {@link Survival} check runs after each of this many segment
+     * deletions.
      */
     private static final int DOUBTFUL_DROPS = 4;
 
@@ -97,8 +101,8 @@ final class SimNode {
     private final int driftPpm;
 
     /**
-     * How much faster than true time the clocks run. The next two fields say when this rate began,
-     * in true and in local time.
+     * How much faster this machine's clock runs than true time. The next two fields say when this
+     * rate began, in true and in local time.
      */
     private long ratePpm;
 
@@ -143,7 +147,7 @@ final class SimNode {
 
     int pauseCount;
 
-    /** Why the process refused to start, or null. */
+    /** Why the process refused to start or had to stop, or null. */
     @Nullable String refusedToStart;
 
     /** How far {@link #jumpToDeadline} has moved the clock ahead, to make timers expire early. */
@@ -152,7 +156,7 @@ final class SimNode {
     private long awakeSinceNanos;
     private int bootCount;
 
-    /** The simulation's next event sequence number at the moment when the process started. */
+    /** Events with a lower sequence number were planned before the process started. */
     private long bootSequence;
 
     private long turnCount;
@@ -162,7 +166,7 @@ final class SimNode {
     private boolean unused;
     private boolean spare;
 
-    /** The simulation's next event sequence number at the moment when the disk was replaced. */
+    /** Events with a lower sequence number were planned before the disk was replaced. */
     private long wipedSequence;
 
     /**
@@ -632,8 +636,8 @@ final class SimNode {
      * Cuts the machine's power.
      *
      * @param keptPercent share of the unsynced bytes that reached the disk
-     * @return what was lost, now or in the power loss that {@link #powerLostKeepingPercent}
-     *     planned; null if the process was down for another reason
+     * @return what was lost, now or in an earlier power loss during a write (see {@link
+     *     #powerLostKeepingPercent}); null if the process was down for another reason
      */
     SimDisk.@Nullable Loss lostPower(int keptPercent) {
         SimDisk.Loss before = loss;
@@ -1020,7 +1024,7 @@ final class SimNode {
         if (permille > 0) {
             long draw = Keyed.key(world.options.seed(), Purpose.HICCUP, number, 0, ++turnCount);
             if (Keyed.permille(draw, permille)) {
-                // Most hiccups are short, and a few are as long as the settings allow.
+                // The process hangs: usually briefly, rarely for up to the configured maximum.
                 long most = world.options.process().hiccupMaxNanos();
                 long bound = Keyed.below(Keyed.part(draw, 1), 20) == 0 ? most : most / 20;
                 current.busyUntilNanos =
@@ -1036,7 +1040,7 @@ final class SimNode {
             // A real node would spin. Here, virtual time must advance.
             due = world.nowNanos() + SPIN_NANOS;
         }
-        // A later deadline needs no new timer: the old timer plans one when it expires.
+        // If the deadline moved later, keep the old timer. It is set again when it expires.
         if (due < current.timerNanos) {
             current.timerNanos = due;
             world.plan(due, Happening.Kind.TIMER, this, current, null, -1);

@@ -76,7 +76,7 @@ final class EngineTest {
                                         Duration.ofMillis(50),
                                         why -> why))
                 .isInstanceOf(EngineException.class)
-                .hasMessageEndingWith("did not end; see " + log);
+                .hasMessageEndingWith("did not end in time; see " + log);
     }
 
     @Test

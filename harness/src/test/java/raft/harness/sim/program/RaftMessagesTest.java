@@ -78,8 +78,8 @@ class RaftMessagesTest {
         assertThat(answer(3, 3, true)).isEmpty();
         assertThat(candidate(4, 5))
                 .endsWith(
-                        "index 7 in term 3, then accepted an older append_entries that ends at"
-                                + " index 5, but now its log ends at index 5");
+                        "index 7 in term 3, but now its log ends at index 5, after it accepted an"
+                                + " older append_entries that ends at index 5");
         assertThat(candidate(4, 7)).isEmpty();
     }
 
@@ -116,8 +116,8 @@ class RaftMessagesTest {
         append(3, 3, 5, 0);
         assertThat(answer(3, 3, false))
                 .endsWith(
-                        "then accepted an older append_entries that ends at index 2, but now says"
-                                + " that it does not have index 5");
+                        "but now says that it does not have index 5, after it accepted an older"
+                                + " append_entries that ends at index 2");
     }
 
     @Test
