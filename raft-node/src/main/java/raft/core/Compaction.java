@@ -83,7 +83,7 @@ final class Compaction {
         snapshots.add(snapshot);
         long bytesMax = config.limits().snapshotLogBytes();
         // Keep some entries, so that a follower that is only a little behind needs no snapshot.
-        // Also keep the entries that are not applied yet.
+        // Entries that are not applied yet must stay, too.
         long index =
                 Math.min(log.indexBehind(snapshot.index(), bytesMax / 4), state.appliedIndex());
         if (state.role() instanceof Role.Leader leader

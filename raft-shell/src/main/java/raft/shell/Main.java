@@ -109,7 +109,7 @@ public final class Main implements Runnable {
         commandLine.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
         commandLine.setErr(err);
         boolean person = args.length == 0 && isTerminal("in") && isTerminal("out");
-        // Also closes the cluster if the terminal is closed or the process gets SIGTERM.
+        // The hook closes the cluster if the terminal is closed or the process gets SIGTERM.
         Thread closing = new Thread(session::close, "close-session");
         Runtime.getRuntime().addShutdownHook(closing);
         OwnProcess.endWithStarter();
@@ -200,7 +200,7 @@ public final class Main implements Runnable {
         commandLine.setHelpFactory(HelpText::new);
         commandLine.setHelpSectionKeys(HelpText.SECTIONS);
         // Wrap error messages only for people. A script expects each message on one line.
-        boolean terminal = Boolean.getBoolean("raft.terminal.err");
+        boolean terminal = isTerminal("err");
         return withRules(
                 commandLine,
                 session::columns,

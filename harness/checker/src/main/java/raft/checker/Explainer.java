@@ -238,8 +238,8 @@ final class Explainer {
     }
 
     /**
-     * Returns the contradiction to describe, normally {@code found}. If the reductions dropped one
-     * of its operations, looks for another contradiction in the sub-history.
+     * Returns the contradiction to describe, normally {@code found}. If the reductions dropped an
+     * operation of {@code found}, this method looks for another contradiction in the sub-history.
      */
     private Impossible said(Impossible found, Sub least) {
         for (int culprit : found.culprits()) {
@@ -799,7 +799,7 @@ final class Explainer {
                             + " had begun before it ended.";
             case WAS_NEVER_ENQUEUED ->
                     whole(where, c[0])
-                            + ", but it ended before anybody began to enqueue that element.";
+                            + ", but it ended before any client began to enqueue that element.";
             case WAS_TAKEN_TWICE ->
                     whole(where, c[0])
                             + " and so did "

@@ -102,7 +102,7 @@ public final class LiveChecker {
         final Deque<HistoryEvent> latest = new ArrayDeque<>();
         boolean lost;
 
-        /** Of all finished writes and successful cas operations, the one that began last. */
+        /** The finished write or successful cas that began last. */
         @Nullable Waiting change;
 
         Track(Value name, GeneralSearch search, Meter.Gauge gauge) {

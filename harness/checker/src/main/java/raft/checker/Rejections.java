@@ -21,8 +21,8 @@ final class Rejections {
         // For each value: its producer (write or cas) that ends last, among those invoked so far.
         int[] lastEnding = new int[valueCount];
         Arrays.fill(lastEnding, NONE);
-        // Among the completed producers, latest is the one that was invoked last. latestOther is
-        // the same, but ignores the producers of latest's value.
+        // 'latest' is the completed producer that was invoked last. 'latestOther' is the last one
+        // that produced a different value.
         int latest = NONE;
         int latestOther = NONE;
         // For each operation: the last-invoked producer that ended before the operation began.

@@ -466,7 +466,8 @@ public final class Interpreter {
         // After "info", the operation may still take effect at any time. So this client continues
         // as a new process.
         long free = asked.process() + (ended.type() == Type.INFO ? options.concurrency : 0);
-        freeProcesses.add(-Collections.binarySearch(freeProcesses, free) - 1, free);
+        int insertionPoint = -Collections.binarySearch(freeProcesses, free) - 1;
+        freeProcesses.add(insertionPoint, free);
         record.completed(event, invocation);
         if (event.type() == Type.OK && !event.f().equals("read")) {
             state.acknowledged();

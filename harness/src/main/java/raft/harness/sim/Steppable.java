@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * A simulated cluster that can be inspected and changed between two events. Time travel is built on
- * it. Each node is either our own Raft node or a user's program. The cluster is deterministic: if
- * the same calls are made at the same points, the run is the same.
+ * it. Each node is either our own Raft node or a user's program. The cluster is deterministic:
+ * repeating the calls at the same points repeats the run.
  */
 public interface Steppable extends SimulatedCluster {
     /** Kinds of events. The kind determines how a user can change a pending one. */

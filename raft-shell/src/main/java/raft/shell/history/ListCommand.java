@@ -173,7 +173,7 @@ public final class ListCommand implements Callable<Integer> {
 
     /** Returns a verdict in at most twelve characters, for a table. */
     public static String shortVerdict(String verdict) {
-        return verdict.equals("insufficient-evidence") ? "insufficient" : verdict;
+        return verdict.equals(Outcome.INSUFFICIENT_EVIDENCE.label()) ? "insufficient" : verdict;
     }
 
     private static String time(double seconds) {

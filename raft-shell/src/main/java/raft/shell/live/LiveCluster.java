@@ -451,8 +451,7 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     private static BrokenRuleException broken(SelfChecking checked) {
-        return new BrokenRuleException(
-                "INVARIANT BROKEN: " + checked.brokenRules().getFirst().words());
+        return new BrokenRuleException(Session.BROKEN + checked.brokenRules().getFirst().words());
     }
 
     /** Lets the cluster's time pass. */
@@ -755,7 +754,7 @@ public final class LiveCluster implements AutoCloseable {
                 && cluster instanceof SelfChecking checked
                 && !checked.brokenRules().isEmpty()) {
             brokenAnnounced = true;
-            announce.accept("INVARIANT BROKEN: " + checked.brokenRules().getFirst().words());
+            announce.accept(Session.BROKEN + checked.brokenRules().getFirst().words());
             announce.accept("the simulation has stopped; 'why' explains it");
         }
     }

@@ -55,6 +55,9 @@ public final class Session implements AutoCloseable {
     /** Prefix of each message that reports a problem in the lab itself. */
     static final String WARNING = "warning: ";
 
+    /** Begins the report of a broken rule. */
+    static final String BROKEN = "INVARIANT BROKEN: ";
+
     private final Path histories;
     private final Map<String, Kept> branches = new TreeMap<>();
     private volatile Consumer<String> announce;
@@ -127,7 +130,7 @@ public final class Session implements AutoCloseable {
      * shell prints only such announcements.
      */
     public static boolean isProblem(String line) {
-        return line.startsWith(WARNING) || line.startsWith("INVARIANT BROKEN");
+        return line.startsWith(WARNING) || line.startsWith(BROKEN);
     }
 
     // ---- The cluster ----

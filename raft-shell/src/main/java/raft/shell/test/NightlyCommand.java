@@ -167,8 +167,8 @@ public final class NightlyCommand implements Callable<Integer> {
             defaultValue = "30",
             paramLabel = "N",
             description =
-                    "keep runs that passed only for the newest N nights; other runs are never"
-                            + " deleted (default: 30)")
+                    "delete valid runs once they are N nights old; other runs are kept (default:"
+                            + " 30)")
     private int keepNights;
 
     @Mixin private ShardOptions shards = new ShardOptions();

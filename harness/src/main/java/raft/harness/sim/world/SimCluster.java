@@ -810,12 +810,6 @@ public final class SimCluster implements Steppable {
         var raft = life.raft;
         NodeId leader = raft.leader();
         String role = word(raft.role());
-        List<String> voters = new ArrayList<>();
-        for (Configuration.Member member : raft.committedConfiguration().members()) {
-            if (member.voter()) {
-                voters.add(member.id().name());
-            }
-        }
         return new NodeStatus(
                 node.id.name(),
                 true,
@@ -825,7 +819,7 @@ public final class SimCluster implements Steppable {
                 raft.commitIndex(),
                 raft.appliedIndex(),
                 raft.lastIndex(),
-                voters,
+                raft.committedConfiguration().voters().stream().map(NodeId::name).toList(),
                 null,
                 "{\"id\":\""
                         + node.id.name()
