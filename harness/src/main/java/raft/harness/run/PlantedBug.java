@@ -1,7 +1,5 @@
 package raft.harness.run;
 
-import raft.harness.files.FileTools;
-
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.json.JsonMapper;
@@ -10,22 +8,19 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
-
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
 
 /**
  * A bug that is planted on purpose: one edit of the node's source code.
@@ -133,24 +128,27 @@ public record PlantedBug(String id, String title, String file, String find, Stri
     }
 
     /**
-     * Builds the buggy node.
+     * Compiles the edit. Usually only the edited file has to be compiled.
      *
      * @param sourceRoot the node's sources, raft-node/src/main/java
-     * @param workFolder folder for the build; its old content is deleted
-     * @return a jar that can replace the correct node's jar
+     * @return the classes that replace those of the correct node, by their path in a jar
      * @throws IOException if sources cannot be read, {@link #find} does not occur exactly once, or
      *     the edited sources do not compile
      */
-    public Path build(Path sourceRoot, Path workFolder) throws IOException {
-        FileTools.deleteTree(workFolder);
-        Path sources = workFolder.resolve("src");
-        Path classes = workFolder.resolve("classes");
-        Files.createDirectories(classes);
-        copyTree(sourceRoot, sources);
-        Path edited = sources.resolve(file);
-        Files.writeString(edited, edited(Files.readString(edited)));
-        compile(sources, classes);
-        Path jar = workFolder.resolve("raft-node.jar");
+    public Map<String, byte[]> compile(Path sourceRoot) throws IOException {
+        return BugCompiler.compile(this, sourceRoot);
+    }
+
+    /**
+     * Builds a jar that can replace the correct node's jar, and returns its path.
+     *
+     * @param folder receives the jar
+     * @throws IOException for the same reasons as {@link #compile}
+     */
+    public Path build(Path sourceRoot, Path folder) throws IOException {
+        Map<String, byte[]> classes = new TreeMap<>(BugCompiler.correctClasses());
+        classes.putAll(compile(sourceRoot));
+        Path jar = Files.createDirectories(folder).resolve("raft-node.jar");
         pack(classes, jar);
         return jar;
     }
@@ -173,53 +171,16 @@ public record PlantedBug(String id, String title, String file, String find, Stri
         return text.substring(0, at) + replace + text.substring(at + find.length());
     }
 
-    private void compile(Path sources, Path classes) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        if (compiler == null) {
-            throw new IOException("planted bugs need a Java compiler; run the lab on a full JDK");
-        }
-        StringWriter complaints = new StringWriter();
-        try (StandardJavaFileManager files =
-                        compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8);
-                Stream<Path> all = Files.walk(sources)) {
-            List<File> java =
-                    all.filter(path -> path.toString().endsWith(".java"))
-                            .map(Path::toFile)
-                            .toList();
-            List<String> options =
-                    List.of(
-                            "-nowarn",
-                            "-proc:none",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            "-d",
-                            classes.toString());
-            boolean compiled =
-                    compiler.getTask(
-                                    complaints,
-                                    files,
-                                    null,
-                                    options,
-                                    null,
-                                    files.getJavaFileObjectsFromFiles(java))
-                            .call();
-            if (!compiled) {
-                throw new IOException("planted bug " + id + " does not compile: " + complaints);
-            }
-        }
-    }
-
-    private static void pack(Path classes, Path jar) throws IOException {
+    private static void pack(Map<String, byte[]> classes, Path jar) throws IOException {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, "raft.node.Main");
         ByteArrayOutputStream manifestBytes = new ByteArrayOutputStream();
         manifest.write(manifestBytes);
-        try (JarOutputStream packed = new JarOutputStream(Files.newOutputStream(jar));
-                Stream<Path> all = Files.walk(classes)) {
+        try (JarOutputStream packed = new JarOutputStream(Files.newOutputStream(jar))) {
             put(packed, JarFile.MANIFEST_NAME, manifestBytes.toByteArray());
-            for (Path path : all.filter(Files::isRegularFile).sorted().toList()) {
-                put(packed, classes.relativize(path).toString(), Files.readAllBytes(path));
+            for (Map.Entry<String, byte[]> one : classes.entrySet()) {
+                put(packed, one.getKey(), one.getValue());
             }
         }
     }
@@ -232,18 +193,5 @@ public record PlantedBug(String id, String title, String file, String find, Stri
         packed.putNextEntry(entry);
         packed.write(content);
         packed.closeEntry();
-    }
-
-    private static void copyTree(Path from, Path to) throws IOException {
-        try (Stream<Path> all = Files.walk(from)) {
-            for (Path path : all.toList()) {
-                Path target = to.resolve(from.relativize(path).toString());
-                if (Files.isDirectory(path)) {
-                    Files.createDirectories(target);
-                } else {
-                    Files.copy(path, target);
-                }
-            }
-        }
     }
 }

@@ -4,30 +4,15 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.run.PlantedBug;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-
-import javax.tools.ForwardingJavaFileManager;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileManager;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
 
 /**
  * The code of the node that a simulated cluster runs: our correct node, a variant of our node, or
@@ -88,8 +73,7 @@ public final class NodeCode {
      * @throws IOException if the edit does not match the source or does not compile
      */
     public static NodeCode planted(PlantedBug bug, Path sourceRoot) throws IOException {
-        String text = bug.edited(Files.readString(sourceRoot.resolve(bug.file())));
-        var loader = new VariantLoader(compile(bug.file(), text));
+        var loader = new VariantLoader(bug.compile(sourceRoot));
         return new NodeCode(starter(loader), new Plant(bug, sourceRoot, loader::hasLoadedTheEdit));
     }
 
@@ -144,91 +128,6 @@ public final class NodeCode {
         }
     }
 
-    // ---- The compiler ----
-
-    private static Map<String, byte[]> compile(String file, String text) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        if (compiler == null) {
-            throw new IOException("planted bugs need a Java compiler; run the lab on a full JDK");
-        }
-        StringWriter complaints = new StringWriter();
-        try (StandardJavaFileManager files =
-                        compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8);
-                InMemory output = new InMemory(files)) {
-            boolean compiled =
-                    compiler.getTask(
-                                    complaints,
-                                    output,
-                                    null,
-                                    List.of(
-                                            "-nowarn",
-                                            "-proc:none",
-                                            "-cp",
-                                            System.getProperty("java.class.path")),
-                                    null,
-                                    List.of(new Source(file, text)))
-                            .call();
-            if (!compiled) {
-                throw new IOException("the edit of " + file + " does not compile: " + complaints);
-            }
-            return output.classes();
-        }
-    }
-
-    private static final class Source extends SimpleJavaFileObject {
-        private final String text;
-
-        Source(String file, String text) {
-            super(URI.create("memory:///" + file), Kind.SOURCE);
-            this.text = text;
-        }
-
-        @Override
-        public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-            return text;
-        }
-    }
-
-    private static final class Compiled extends SimpleJavaFileObject {
-        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-
-        Compiled(String className) {
-            super(URI.create("memory:///" + className.replace('.', '/') + ".class"), Kind.CLASS);
-        }
-
-        @Override
-        public OutputStream openOutputStream() {
-            return bytes;
-        }
-    }
-
-    private static final class InMemory extends ForwardingJavaFileManager<JavaFileManager> {
-        private final Map<String, Compiled> compiled = new TreeMap<>();
-
-        InMemory(JavaFileManager files) {
-            super(files);
-        }
-
-        @Override
-        public JavaFileObject getJavaFileForOutput(
-                Location location,
-                String className,
-                JavaFileObject.Kind kind,
-                javax.tools.FileObject sibling) {
-            Compiled target = new Compiled(className);
-            compiled.put(className, target);
-            return target;
-        }
-
-        Map<String, byte[]> classes() {
-            Map<String, byte[]> classes = new TreeMap<>();
-            compiled.forEach((name, content) -> classes.put(name, content.bytes.toByteArray()));
-            return classes;
-        }
-    }
-
-    // ---- The class loader ----
-
     private static final class VariantLoader extends ClassLoader {
         private final Map<String, byte[]> edited;
         private volatile boolean loadedTheEdit;
@@ -261,12 +160,12 @@ public final class NodeCode {
         }
 
         private byte[] bytes(String name) throws ClassNotFoundException {
-            byte[] own = edited.get(name);
+            String resource = name.replace('.', '/') + ".class";
+            byte[] own = edited.get(resource);
             if (own != null) {
                 loadedTheEdit = true;
                 return own;
             }
-            String resource = name.replace('.', '/') + ".class";
             try (InputStream in = getParent().getResourceAsStream(resource)) {
                 if (in == null) {
                     throw new ClassNotFoundException(name);

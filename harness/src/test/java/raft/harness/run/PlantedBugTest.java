@@ -7,6 +7,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.LongEntry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.jar.JarFile;
@@ -48,6 +51,25 @@ final class PlantedBugTest {
                 new PlantedBug("Z2", "nothing", "raft/core/Raft.java", "becomeFollower(", "x");
         assertThatThrownBy(() -> twice.build(SOURCES, folder.resolve("d")))
                 .hasMessageContaining("exactly once");
+    }
+
+    @Test
+    void onlyTheEditedFileIsCompiled() throws IOException {
+        PlantedBug bug = PlantedBug.named("L1");
+        assertThat(bug.compile(SOURCES).keySet())
+                .isNotEmpty()
+                .allMatch(path -> path.startsWith(bug.file().replace(".java", "")));
+    }
+
+    @Test
+    void editedConstantAlsoChangesInOtherFiles() throws IOException {
+        var bug =
+                new PlantedBug(
+                        "Z3", "", "raft/core/Space.java", "GROWTH_MAX = 4", "GROWTH_MAX = 7654");
+        ClassModel user =
+                ClassFile.of().parse(bug.compile(SOURCES).get("raft/core/Compaction.class"));
+        assertThat(user.constantPool())
+                .anyMatch(entry -> entry instanceof LongEntry number && number.longValue() == 7654);
     }
 
     @Test
