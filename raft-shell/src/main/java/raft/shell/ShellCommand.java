@@ -4,9 +4,11 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+import raft.shell.command.OutputForm;
 import raft.shell.command.Verb;
 import raft.shell.drive.ClusterCommand;
 import raft.shell.live.LiveCluster;
@@ -39,7 +41,7 @@ import java.util.List;
             "  ./raft shell",
             "  ./raft shell -c 'up sim; put x 1; kill leader; wait leader; get x'",
             "  ./raft shell -f my-script.raft --echo",
-            "  ./raft shell < my-script.raft"
+            "  ./raft shell --output json < my-script.raft"
         })
 final class ShellCommand extends Verb {
     @Option(
@@ -98,7 +100,14 @@ final class ShellCommand extends Verb {
     }
 
     private Engine engine() {
-        return Verbs.engine(session(), out(), err());
+        return new Engine(this::verbs, session(), out(), err());
+    }
+
+    /** Returns the commands for one line. The shell's own --output is their default. */
+    private CommandLine verbs(String verb) {
+        return Verbs.commandLine(session(), verb)
+                .setDefaultValueProvider(
+                        argument -> argument.type() == OutputForm.class ? output.name() : null);
     }
 
     private int prompt() throws IOException {
@@ -110,12 +119,7 @@ final class ShellCommand extends Verb {
                             && !terminal.getType().startsWith(Terminal.TYPE_DUMB)
                             && Main.isTerminal("out"));
             int status =
-                    new Repl(
-                                    terminal,
-                                    session,
-                                    verb -> Verbs.commandLine(session, verb),
-                                    Names.byLabel(session),
-                                    historyFile())
+                    new Repl(terminal, session, this::verbs, Names.byLabel(session), historyFile())
                             .telling(ClusterCommand::leftBehind)
                             .paging(new Pager(terminal))
                             .run();

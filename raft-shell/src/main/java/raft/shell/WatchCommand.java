@@ -5,14 +5,16 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.files.FileTools;
 import raft.harness.report.RunFiles;
 import raft.harness.report.RunList;
 import raft.shell.command.ExitStatus;
-import raft.shell.command.Verb;
+import raft.shell.command.InSession;
 import raft.shell.drive.ClusterCommand;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
@@ -22,10 +24,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 
 /** {@code watch}, inside the shell and as {@code ./raft watch}. */
 @Command(
         name = "watch",
+        mixinStandardHelpOptions = true,
         header = "Show a cluster live, full screen",
         description =
                 "Show the nodes, logs, faults and requests of the shell's cluster, of a test that"
@@ -39,7 +43,7 @@ import java.util.List;
             "  ./raft watch latest       play the newest run, if it was simulated",
             "  ./raft watch 42           play the simulated run of seed 42"
         })
-final class WatchCommand extends Verb {
+final class WatchCommand implements Callable<Integer>, InSession {
     /** Longest wait for the nodes of a cluster that is starting. */
     private static final int START_SECONDS = 30;
 
@@ -50,9 +54,21 @@ final class WatchCommand extends Verb {
             description = "a running cluster's id, a recorded run or a seed")
     @Nullable String what;
 
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    @SuppressWarnings("NullAway.Init") // set before the command runs
+    private Session session;
+
+    @Override
+    public void enter(Session entered) {
+        session = entered;
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Terminal prompt = session().terminal();
+        Terminal prompt = session.terminal();
         if (prompt != null) {
             return watch(prompt);
         }
@@ -72,19 +88,19 @@ final class WatchCommand extends Verb {
         if (terminal.getType().startsWith(Terminal.TYPE_DUMB)) {
             throw noTerminal();
         }
-        if (what == null && session().clusterOrNull() != null) {
-            return watch(terminal, session());
+        if (what == null && session.clusterOrNull() != null) {
+            return watch(terminal, session);
         }
         String cluster = what == null ? onlyCluster() : runningCluster(what);
         // Use a temporary session, so that 'attach' and 'load' do not replace the shell's cluster
         // or change which run 'latest' means.
         Path folder = Files.createTempDirectory("raft-watch");
         try (Session own = new Session(folder, line -> {})) {
-            own.setColour(session().isColour());
-            own.setColumns(width());
+            own.setColour(session.isColour());
+            own.setColumns(session.columns());
             CommandLine verbs = Verbs.commandLine(own);
-            verbs.setOut(out());
-            verbs.setErr(err());
+            verbs.setOut(spec.commandLine().getOut());
+            verbs.setErr(spec.commandLine().getErr());
             if (cluster != null) {
                 awaitAllNodes(cluster);
             }
@@ -99,7 +115,7 @@ final class WatchCommand extends Verb {
     }
 
     private int watch(Terminal terminal, Session shown) throws IOException, InterruptedException {
-        session().showAtOnce();
+        session.showAtOnce();
         new Watch(terminal, shown, verb -> Verbs.commandLine(shown, verb)).run();
         return ExitStatus.VALID;
     }
@@ -149,7 +165,7 @@ final class WatchCommand extends Verb {
         if (word.matches("-?[0-9]+")) {
             return null;
         }
-        Path folder = session().histories().resolve(word);
+        Path folder = session.histories().resolve(word);
         for (RunningCluster one : running()) {
             if (one.run().equals(word)
                     || (Files.isDirectory(folder)
@@ -169,7 +185,7 @@ final class WatchCommand extends Verb {
             return word;
         }
         try {
-            return new RunList(session().histories()).find(word).toString();
+            return new RunList(session.histories()).find(word).toString();
         } catch (IOException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

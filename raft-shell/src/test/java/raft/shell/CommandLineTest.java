@@ -54,6 +54,8 @@ final class CommandLineTest {
                 "check --timeout 5x f | '5x' is not a duration",
                 "check --timeout 0s f | --timeout must be more than 0",
                 "check --memory 3 f | the minimum is 1m",
+                "history export --format edn --output json | --format edn is not JSON",
+                "watch --output json | --output",
                 "check --output xml f | expected one of [TEXT, JSON]",
                 "check /nowhere.jsonl | no file or run has this name",
                 "tset | Did you mean test?",

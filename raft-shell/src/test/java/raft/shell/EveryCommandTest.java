@@ -104,6 +104,7 @@ final class EveryCommandTest {
                         "history show --timeline",
                         "history diff OWN OWN",
                         "history export OWN --format jsonl",
+                        "history export OWN --format edn --file HERE/out.edn",
                         "history export OWN --format jsonl --file HERE/out.jsonl; history import"
                                 + " HERE/out.jsonl",
                         "speed")) {
@@ -120,7 +121,6 @@ final class EveryCommandTest {
                     "doctor", "its status depends on the machine; see DoctorCommandTest",
                     "clean", "removes the leftovers of other tests",
                     "history open", "opens a browser",
-                    "watch", "needs a terminal, see TerminalTest",
                     "serve", "runs until the user stops it",
                     "nightly", "runs for minutes, see its own test",
                     "sim score", "runs for minutes, see its own test");
@@ -164,6 +164,21 @@ final class EveryCommandTest {
         for (String line : said.lines().toList()) {
             assertThatCode(() -> JSON.readTree(line)).as(line).doesNotThrowAnyException();
         }
+    }
+
+    @Test
+    void outputOfTheShellIsTheDefaultOfItsCommands() {
+        StringWriter said = new StringWriter();
+        try (Session session = new Session(folder, line -> {})) {
+            CommandLine raft = Main.commandLine(session).setOut(new PrintWriter(said));
+            String script = "up sim --seed 7; put x 1; get x --output text";
+
+            assertThat(raft.execute("shell", "--output", "json", "-c", script)).isZero();
+        }
+
+        List<String> lines = said.toString().lines().toList();
+        assertThat(JSON.readTree(lines.get(1)).path("outcome").asString()).isEqualTo("ok");
+        assertThat(lines.get(2)).startsWith("ok  1");
     }
 
     /** Only tables must fit: a long sentence is still readable if the terminal wraps it. */

@@ -12,10 +12,12 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryIndex;
 import raft.harness.report.Exports;
+import raft.shell.live.UsageException;
+
+import tools.jackson.databind.json.JsonMapper;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -48,6 +50,10 @@ final class ExportCommand implements Callable<Integer> {
         PORCUPINE,
         PERFETTO;
 
+        boolean isJson() {
+            return this != EDN && this != JEPSEN_LOG;
+        }
+
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -79,6 +85,10 @@ final class ExportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (histories.json() && file == null && !format.isJson()) {
+            throw new UsageException(
+                    "--format " + format + " is not JSON; add --file, or use --output text");
+        }
         try (HistoryIndex history = histories.open(run)) {
             int[] events =
                     Exports.wholeOperations(
@@ -106,8 +116,17 @@ final class ExportCommand implements Callable<Integer> {
             Files.deleteIfExists(fresh);
             throw Histories.cannotWrite(target, e);
         }
-        PrintWriter err = histories.err();
-        err.println(events.length + " events written to " + target);
+        if (histories.json()) {
+            histories
+                    .out()
+                    .println(
+                            JsonMapper.shared()
+                                    .createObjectNode()
+                                    .put("file", target.toString())
+                                    .put("events", events.length));
+        } else {
+            histories.err().println(events.length + " events written to " + target);
+        }
     }
 
     private void write(HistoryIndex history, int[] events, Writer out) throws IOException {
