@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import raft.base.Bytes;
 import raft.base.Refusal;
@@ -16,6 +17,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 
 class ClientCodecTest {
     private static final Bytes KEY = Bytes.ofText("k");
@@ -222,7 +224,9 @@ class ClientCodecTest {
                 .isEqualTo(new Reply.Unknown("a" + "é".repeat(255)));
     }
 
+    // The test throws 800,000 exceptions. In a thread of its own, their stack traces are short.
     @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void decodersThrowOnlyProtocolException() throws ProtocolException {
         long seed = 20261123;
         Random random = new Random(seed);

@@ -42,6 +42,8 @@ final class ComposeContainersTest {
     @Test
     void storeOnDiskSurvivesKillsAndStoreInMemoryDoesNot() throws Exception {
         CommandRun kept = run("kept", "--time-limit", "12s", "--faults", "kill,pause");
+        String plan = CommandRun.killUntilTheEnd(folder, "store");
+        CommandRun lost = run("lost", "--time-limit", "2s", "--plan", plan, "--env", "KEEP=memory");
         assertThat(kept.awaitEnd()).as(kept.err() + kept.out()).isZero();
         JsonNode results = kept.json();
         assertThat(results.get("verdict").asString()).isEqualTo("valid");
@@ -53,8 +55,6 @@ final class ComposeContainersTest {
                 .contains("serving on 80");
         assertThat(kept.containers()).as("left behind").isEmpty();
 
-        String plan = CommandRun.killUntilTheEnd(folder, "store");
-        CommandRun lost = run("lost", "--time-limit", "2s", "--plan", plan, "--env", "KEEP=memory");
         assertThat(lost.awaitEnd()).as(lost.err() + lost.out()).isEqualTo(1);
     }
 

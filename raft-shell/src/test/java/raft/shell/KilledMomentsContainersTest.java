@@ -222,6 +222,8 @@ final class KilledMomentsContainersTest {
                                 moment.faults,
                                 "--time-limit",
                                 moment == Moment.FINAL_PHASE ? "8s" : "20s",
+                                "--rate",
+                                "50",
                                 "--seed",
                                 "12"));
         if (moment == Moment.FULL_VOLUME) {

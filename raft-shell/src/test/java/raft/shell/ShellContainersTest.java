@@ -89,7 +89,7 @@ final class ShellContainersTest {
     @Test
     void aPersonBreaksAClusterWatchesItAndHasItJudged() throws Exception {
         Session person = session();
-        assertThat(typed(person, "up docker --nodes 3")).contains("3 nodes in Docker");
+        assertThat(typed(person, "up docker --nodes 5")).contains("5 nodes in Docker");
         await(person, "status", Pattern.compile("n\\d +leader").asPredicate());
         assertThat(typed(person, "put x 1", "get x")).contains("ok  x = 1").contains("ok  1");
         assertThat(typed(person, "workload register --rate 50")).contains("in the background");
@@ -117,15 +117,14 @@ final class ShellContainersTest {
         assertThat(typed(person, "history show --stats", "history show --count 5"))
                 .contains("partition")
                 .contains("operations");
+        assertHangingNodesAreNamedAndTheOthersAnswer(person);
         Path record = person.cluster().folder();
         assertThat(typed(person, "down")).contains("the cluster is down");
         assertThat(Files.readString(record.resolve("session.raft"))).contains("partition leader");
     }
 
-    @Test
-    void hangingNodesAreNamedAndTheOthersAnswer() {
-        Session person = session();
-        typed(person, "up docker --nodes 5", "put x 1", "pause n4; pause n5");
+    private static void assertHangingNodesAreNamedAndTheOthersAnswer(Session person) {
+        typed(person, "pause n4; pause n5");
         JsonNode seen = object(person, "status");
         assertThat(rows(seen)).hasSize(5);
         String table = "(?s)n1 +(leader|follower|(pre-)?candidate).*n4 +no answer.*n5 +no answer";
@@ -178,7 +177,7 @@ final class ShellContainersTest {
     @Test
     void nextShellReportsAndRemovesTheLeftoversOfAKilledOne() throws Exception {
         CommandRun killed = shell("killed", List.of());
-        killed.type("up docker --nodes 3\npartition n1\npackets loss 10%");
+        killed.type("up docker --nodes 2\npartition n1\npackets loss 10%");
         killed.await("faults", () -> killed.said().contains("fault 2"));
         killed.kill();
         Session next = session();
@@ -199,7 +198,7 @@ final class ShellContainersTest {
         assumeTrue(
                 hearsHangUps(), "these tests run under nohup, whose children do not hear SIGHUP");
         CommandRun closed = shell("closed", List.of());
-        closed.type("up docker --nodes 3\npartition n1");
+        closed.type("up docker --nodes 2\npartition n1");
         closed.await("fault", () -> closed.said().contains("fault 1"));
         // A closed terminal sends this signal to its processes.
         Process hangUp = new ProcessBuilder("kill", "-HUP", Long.toString(closed.pid())).start();

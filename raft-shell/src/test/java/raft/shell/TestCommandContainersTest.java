@@ -9,8 +9,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import picocli.CommandLine;
 
-import raft.checker.history.HistoryReader;
-
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -73,7 +71,7 @@ final class TestCommandContainersTest {
      */
     private JsonNode planned(String cluster, Path plan) throws Exception {
         String options =
-                "test --cluster %s --nodes 3 --seed 3 --time-limit 7s --plan %s --output json"
+                "test --cluster %s --nodes 3 --seed 3 --time-limit 7s --rate 50 --plan %s --output json"
                         .formatted(cluster, plan);
         Commands.Ended run = new Commands(folder).run(options.split(" "));
         assertThat(run.status()).as("%s%n%s", run.err(), run.out()).isIn(0, 2);
@@ -100,25 +98,6 @@ final class TestCommandContainersTest {
         for (JsonNode fault : results.get("faults")) {
             assertThat(fault.get("injectEvidence").size()).isPositive();
         }
-    }
-
-    @Test
-    void interruptedRunKeepsWhatWasRecordedAndLeavesNothingBehind() throws Exception {
-        CommandRun run =
-                CommandRun.test(
-                        folder, List.of(), "--seed", "9", "--nodes", "3", "--time-limit", "120s");
-        run.await("operation", () -> run.history().length() > 10_000);
-        assertThat(run.containers()).isNotEmpty();
-        run.interrupt();
-        assertThat(run.awaitEnd()).as(run.err()).isEqualTo(255);
-        Path saved = run.runFolder();
-        assertThat(HistoryReader.read(saved.resolve("history.jsonl")).events())
-                .hasSizeGreaterThan(20);
-        JsonNode results =
-                JsonMapper.shared().readTree(Files.readString(saved.resolve("results.json")));
-        assertThat(results.get("verdict").asString()).isEqualTo("error");
-        assertThat(results.get("linearizability").asString()).isEqualTo("valid");
-        assertThat(run.containers()).isEmpty();
     }
 
     /** Clients, status requests, messages between nodes and a restarted node all use TLS. */

@@ -7,11 +7,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.checker.history.HistoryReader;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** {@code ./raft watch} shows the cluster of a test that runs in another process. */
+/** Watches a test that runs in another process with {@code ./raft watch}, then interrupts it. */
 @Tag("containers")
 @Tag("terminal")
 final class WatchContainerTerminalTest {
@@ -24,7 +29,7 @@ final class WatchContainerTerminalTest {
     }
 
     @Test
-    void watchingARunningTestDoesNotDisturbIt() throws Exception {
+    void watchingDoesNotDisturbARunAndAnInterruptKeepsWhatWasRecorded() throws Exception {
         CommandRun test =
                 CommandRun.test(
                         folder,
@@ -40,6 +45,7 @@ final class WatchContainerTerminalTest {
                         "--rate",
                         "50");
         test.await("requests", () -> test.history().lines().count() > 100);
+        assertThat(test.containers()).isNotEmpty();
         try (Tmux terminal = new Tmux()) {
             terminal.start(100, Map.of(), "watch", test.runId());
             terminal.await(
@@ -59,9 +65,14 @@ final class WatchContainerTerminalTest {
             test.interrupt();
             test.awaitEnd();
         }
-        assertThat(test.runFolder().resolve("results.json"))
-                .content()
-                .contains("\"linearizability\" : \"valid\"");
+        assertThat(test.awaitEnd()).as(test.err()).isEqualTo(255);
+        Path saved = test.runFolder();
+        assertThat(HistoryReader.read(saved.resolve("history.jsonl")).events())
+                .hasSizeGreaterThan(100);
+        JsonNode results = JsonMapper.shared().readTree(saved.resolve("results.json"));
+        assertThat(results.get("verdict").asString()).isEqualTo("error");
+        assertThat(results.get("linearizability").asString()).isEqualTo("valid");
+        assertThat(test.containers()).isEmpty();
     }
 
     private static long successes(CommandRun test) {

@@ -3,7 +3,6 @@ package raft.harness.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,13 +26,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
- * Injects each kind of partition, kill, pause and clock fault on five nodes. Observes the effect on
- * the nodes themselves: which datagrams arrive (over IPv4, and over IPv6 if available), which nodes
+ * Injects partitions, kills, pauses and a clock jump on five nodes. Observes the effect on the
+ * nodes themselves: which datagrams arrive (over IPv4, and over IPv6 if available), which nodes
  * answer, and what their clocks say. {@link FaultCatalogueContainersTest} and {@link
- * RaftRequestsContainersTest} test the other faults.
+ * RaftRequestsContainersTest} test all other kinds of faults.
  */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -48,12 +46,6 @@ final class EveryKindContainersTest {
         cluster = StandInCluster.start(folder, 5);
     }
 
-    @AfterEach
-    void healAll() throws Exception {
-        cluster.cluster().healAll();
-        assertThat(cluster.observe()).allMatch(NodeStatus::reachable);
-    }
-
     @AfterAll
     void close() {
         cluster.close();
@@ -62,7 +54,7 @@ final class EveryKindContainersTest {
     @ParameterizedTest
     @EnumSource(
             mode = Mode.MATCH_ANY,
-            names = {"PARTITION_.*", "KILL_.*", "STOP_.*"})
+            names = {"PARTITION_(?!FLAPPING).*", "KILL_.*", "STOP_.*"})
     void partitionOrCrashIsProvenAndHealed(FaultKind kind) throws Exception {
         injectLookAndHeal(kind);
     }
@@ -70,43 +62,29 @@ final class EveryKindContainersTest {
     @ParameterizedTest
     @EnumSource(
             mode = Mode.MATCH_ANY,
-            names = {"RESTART_.*", "PAUSE_.*", "CLOCK_.*"})
+            names = {"RESTART_ALL", "PAUSE_.*", "CLOCK_JUMP_LEADER"})
     void restartPauseOrClockIsProvenAndHealed(FaultKind kind) throws Exception {
         injectLookAndHeal(kind);
     }
 
     private void injectLookAndHeal(FaultKind kind) throws Exception {
         FaultAction action = kind.resolve(ORDER, VIEW, Map.of());
-        Map<String, Long> termsBefore = terms();
+
         Injected injected = cluster.inject(action);
         FaultOutcome outcome = injected.outcome();
         assertThat(outcome.status()).as("%s", outcome).isEqualTo(Status.INSTALLED);
         switch (action) {
             case FaultAction.Cut(var links) -> assertOnlyCut(links);
-            case FaultAction.Flap flap -> assertThat(flap.links()).isNotEmpty();
+
             case FaultAction.Kill(var names) -> assertSilent(names);
             case FaultAction.Stop(var names) -> assertSilent(names);
             case FaultAction.Pause(var names) -> assertSilent(names);
-            // A StandInNode's term is the number of times that it has started.
-            case FaultAction.RollingRestart(var names) ->
-                    assertThat(terms())
-                            .isEqualTo(
-                                    termsBefore.entrySet().stream()
-                                            .collect(
-                                                    Collectors.toMap(
-                                                            Map.Entry::getKey,
-                                                            e -> e.getValue() + 1)));
             case FaultAction.ClockJump(var names, long offset) -> assertOffsets(names, offset);
-            case FaultAction.ClockReset ignored -> assertOffsets(List.of(), 0);
-            case FaultAction.ClockStrobe ignored -> assertThat(outcome.evidence()).hasSize(6);
-            case FaultAction.ClockDrift ignored ->
-                    assertThat(outcome.evidence())
-                            .anyMatch(w -> w.contains("monotonic clock rate"));
             default -> throw new AssertionError(kind + " belongs to another family: " + action);
         }
         FaultOutcome healed = cluster.heal(injected);
         assertThat(healed.status()).as("%s", healed).isEqualTo(Status.INSTALLED);
-        if (action instanceof FaultAction.Cut || action instanceof FaultAction.Flap) {
+        if (action instanceof FaultAction.Cut) {
             assertOnlyOpen(cluster.allLinks());
         }
         assertThat(cluster.observe()).allMatch(NodeStatus::reachable);
@@ -136,17 +114,12 @@ final class EveryKindContainersTest {
     }
 
     private void assertOffsets(List<String> names, long offset) throws Exception {
-        assertThat(names.isEmpty() || Math.abs(offset) > 2_000).as("%s ms", offset).isTrue();
+        assertThat(Math.abs(offset)).isGreaterThan(2_000);
         for (NodeStatus status : cluster.observe()) {
             long meant = names.contains(status.node()) ? offset : 0;
             assertThat(Objects.requireNonNull(status.clock()).offsetMillis())
                     .as(status.node())
                     .isBetween(meant - 1_000, meant + 1_000);
         }
-    }
-
-    private Map<String, Long> terms() throws Exception {
-        return cluster.observe().stream()
-                .collect(Collectors.toMap(NodeStatus::node, NodeStatus::term));
     }
 }

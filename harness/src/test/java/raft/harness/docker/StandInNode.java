@@ -96,7 +96,7 @@ final class StandInNode {
                 long written = log.position();
                 log.force(false);
                 synced = written;
-                Thread.sleep(10);
+                Thread.sleep(50);
             }
         } catch (IOException | InterruptedException e) {
             System.out.println("the disk failed: " + e);

@@ -118,6 +118,7 @@ window.raft = {
   messages: findMessagesInView,
   isVisible: i => end[i] >= view.from && start[i] <= view.to,
   laneOf: i => lane[i],
+  zoomTo: i => setView(start[i] - 1000, end[i] + 1000),
   indexOf: n => index.indexOf(n),
   place: i => {
     const r = canvas.getBoundingClientRect();
