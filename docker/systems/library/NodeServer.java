@@ -13,9 +13,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 
 /**
- * A small server around a library such as Hazelcast or jgroups-raft. It answers the lab's clients
- * as raft-node/PROTOCOL.md specifies. For each library, a class {@code Member} implements {@link
- * Store}.
+ * A small server around a library such as Hazelcast or jgroups-raft. It implements get, put, cas
+ * and delete from raft-node/PROTOCOL.md. It ignores a request's flags, so clients must not use
+ * sessions. For each library, a class {@code Member} implements {@link Store}.
  */
 public final class NodeServer {
     private static final String NODE = System.getenv("RAFT_NODE_ID");

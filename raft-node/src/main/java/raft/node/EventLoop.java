@@ -2,7 +2,10 @@ package raft.node;
 
 import java.util.List;
 
-/** The thread of a {@link NodeCore}. It never waits for a disk or a socket. */
+/**
+ * The thread of a {@link NodeCore}. It never waits for a disk or a socket, except to print a log
+ * line.
+ */
 final class EventLoop implements Runnable {
     private final NodeCore core;
     private final Mailbox<Input> inbox;

@@ -3,8 +3,8 @@ package raft.peer;
 import java.io.IOException;
 
 /**
- * The other side broke the protocol, so the connection must be closed. The exception's message says
- * how, in one sentence.
+ * The connection must be closed, because the peer broke the protocol or one side refused the other.
+ * The message gives the reason in one sentence.
  */
 public final class PeerProtocolException extends IOException {
     private static final long serialVersionUID = 1;

@@ -978,7 +978,7 @@ final class Explainer {
                         + apartBy(where.completions()[holder], where.completions()[acquire])
                         + " before this acquire did";
         return release < 0
-                ? so + ", and its release had not begun."
+                ? so + ", and it had not released the lock."
                 : so
                         + ", and its release began only "
                         + apartBy(where.completions()[acquire], where.invocations()[release])

@@ -25,24 +25,27 @@ public final class Html {
         return out.toString();
     }
 
+    /** Returns the name that all pages use for a verdict. */
+    static String verdictName(String verdict) {
+        return switch (verdict) {
+            case "valid" -> "Valid";
+            case "violation" -> "Violation";
+            case "unknown" -> "Unknown";
+            case "insufficient-evidence" -> "Not enough evidence";
+            case "error" -> "Error";
+            case RunSummary.UNFINISHED -> "Unfinished";
+            case RunSummary.UNREADABLE -> "Unreadable";
+            default -> verdict;
+        };
+    }
+
     /** Returns a verdict as a coloured label. */
     public static String verdict(String verdict, boolean small) {
-        String words =
-                switch (verdict) {
-                    case "valid" -> "Valid";
-                    case "violation" -> "Violation";
-                    case "unknown" -> "Unknown";
-                    case "insufficient-evidence" -> "Not enough evidence";
-                    case "error" -> "Error";
-                    case RunSummary.UNFINISHED -> "Unfinished";
-                    case RunSummary.UNREADABLE -> "Unreadable";
-                    default -> verdict;
-                };
         return "<span class=\"verdict "
                 + text(verdict)
                 + (small ? " s" : "")
                 + "\">"
-                + text(words)
+                + text(verdictName(verdict))
                 + "</span>";
     }
 

@@ -234,7 +234,7 @@ public final class ReportPage {
     }
 
     private String plainVerdict() {
-        return verdictLabel().replace('-', ' ').toUpperCase(Locale.ROOT);
+        return Html.verdictName(verdictLabel()).toUpperCase(Locale.ROOT);
     }
 
     // ---- Parts of the page ----

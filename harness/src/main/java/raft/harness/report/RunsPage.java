@@ -3,6 +3,7 @@ package raft.harness.report;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,7 +26,9 @@ public final class RunsPage {
         counts.forEach(
                 (verdict, count) ->
                         body.append("<li>")
-                                .append(Html.text(verdict.replace('-', ' ')))
+                                .append(
+                                        Html.text(
+                                                Html.verdictName(verdict).toLowerCase(Locale.ROOT)))
                                 .append(" <b>")
                                 .append(count)
                                 .append("</b></li>"));

@@ -83,8 +83,8 @@ public final class ClientCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "ID=HOST:PORT",
             description =
-                    "the nodes' client addresses, separated by commas; include the leader's"
-                            + " (required)")
+                    "the nodes' client addresses, separated by commas (required); the client"
+                            + " contacts only these nodes, so one must be the leader")
     private List<String> endpoints = List.of();
 
     @Option(

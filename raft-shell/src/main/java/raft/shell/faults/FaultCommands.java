@@ -28,7 +28,9 @@ public final class FaultCommands {
         @Parameters(
                 index = "0",
                 paramLabel = "KIND",
-                description = "a single kind, not a family or a recipe (+)")
+                description =
+                        "one kind of fault, such as kill-one; not a family such as kill, and not a"
+                                + " name that 'help faults' marks with +")
         String name = "";
 
         @Override
@@ -64,7 +66,7 @@ public final class FaultCommands {
                 index = "0",
                 arity = "0..1",
                 paramLabel = "FAULT",
-                description = "a fault's number, a node, or a kind of fault")
+                description = "a fault's number, a node, or a kind or family of faults")
         String which = "";
 
         @Override
@@ -89,7 +91,7 @@ public final class FaultCommands {
                 index = "0",
                 arity = "0..1",
                 paramLabel = "FAULT",
-                description = "a fault's number, a node, or a kind of fault")
+                description = "a fault's number, a node, or a kind or family of faults")
         String which = "";
 
         @Override

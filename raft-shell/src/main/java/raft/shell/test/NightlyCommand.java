@@ -167,8 +167,8 @@ public final class NightlyCommand implements Callable<Integer> {
             defaultValue = "30",
             paramLabel = "N",
             description =
-                    "delete valid runs once they are N nights old; other runs are kept (default:"
-                            + " 30)")
+                    "keep valid runs only for the newest N nights; runs with another verdict are"
+                            + " always kept (default: 30)")
     private int keepNights;
 
     @Mixin private ShardOptions shards = new ShardOptions();

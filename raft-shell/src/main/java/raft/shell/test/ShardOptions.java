@@ -81,8 +81,8 @@ final class ShardOptions {
             names = "--on",
             paramLabel = "swarm|kubernetes|github",
             description =
-                    "run all shards on Docker Swarm; for Kubernetes or GitHub, add --dry-run to"
-                            + " print a job file")
+                    "'swarm' runs all shards on Docker Swarm; 'kubernetes' and 'github' need"
+                            + " --dry-run and only print a job file")
     private @Nullable Scheduler on;
 
     @Option(
@@ -103,8 +103,8 @@ final class ShardOptions {
     @Option(
             names = "--print-results",
             description =
-                    "print the results in the format that --merge reads from a file, and always"
-                            + " exit with 0")
+                    "print this shard's results, which you can save in a file for --merge; exit"
+                            + " with 0 even after a violation")
     private boolean printResults;
 
     @Spec(Spec.Target.MIXEE)

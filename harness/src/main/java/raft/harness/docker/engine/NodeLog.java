@@ -22,8 +22,9 @@ import java.util.concurrent.TimeUnit;
  * they survive if the harness is killed. At the end of the run, the file is replaced by the
  * complete log.
  *
- * <p>Docker puts a time stamp before every line. After a node restarts, the stamps show which lines
- * are already in the file. The stamps are not written to the file.
+ * <p>Docker puts a time stamp before every line. This class removes the stamps but remembers the
+ * last one. After a node restarts, it skips all lines up to that stamp, because they are already in
+ * the file.
  */
 public final class NodeLog {
     private final Engine engine;
