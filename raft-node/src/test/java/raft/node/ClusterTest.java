@@ -108,6 +108,8 @@ final class ClusterTest {
         for (String id : cluster.ids()) {
             cluster.restart(id);
         }
+        cluster.awaitConvergence();
+        assertThat(cluster.status("n1").keyCount()).isEqualTo(100);
         String third = cluster.awaitLeader();
         assertThat(cluster.status(third).term()).isGreaterThan(cluster.termOf(second));
         for (int i = 0; i < 100; i++) {

@@ -293,8 +293,9 @@ final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until all running nodes have the same last, commit and applied index, and the same
-     * state hash.
+     * Waits until all running nodes have applied their whole log, and have the same last index and
+     * state hash. Equal states alone are not enough: after a restart, all nodes agree that nothing
+     * is applied yet.
      */
     void awaitConvergence() throws Exception {
         await(
@@ -303,14 +304,10 @@ final class TestCluster implements AutoCloseable {
                     List<String> states = new ArrayList<>();
                     for (String id : nodes.keySet()) {
                         Status status = status(id);
-                        states.add(
-                                status.lastIndex()
-                                        + " "
-                                        + status.commitIndex()
-                                        + " "
-                                        + status.appliedIndex()
-                                        + " "
-                                        + status.stateHash());
+                        if (status.appliedIndex() != status.lastIndex()) {
+                            return false;
+                        }
+                        states.add(status.lastIndex() + " " + status.stateHash());
                     }
                     return states.stream().distinct().count() == 1;
                 });
