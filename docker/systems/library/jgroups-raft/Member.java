@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 /** One member of a jgroups-raft cluster. Every read and write goes through the log. */
 final class Member implements Store, StateMachine {
     /**
-     * The usual JGroups protocol stack for TCP. It notices a missing member after 2 seconds instead
-     * of the default 40.
+     * The usual JGroups protocol stack for TCP. It notices a missing member after 2 seconds; the
+     * default is 40 seconds.
      */
     private static final String PROTOCOLS =
             """

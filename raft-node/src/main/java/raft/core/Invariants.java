@@ -12,8 +12,8 @@ import java.util.TreeMap;
  * <p>The message of a violation begins with the rule's name and a colon. Other classes use the same
  * form.
  *
- * <p>{@link #check} runs after each step. Methods such as {@link #committed} each check one action
- * of a leader.
+ * <p>{@link #check} runs after each step. Methods such as {@link #committed} run when a leader
+ * takes a certain action, and check only that action.
  *
  * <p>The following rules are cheaper to check in other classes: the log is contiguous and its terms
  * never decrease ({@link RaftLog#append}), committed entries are never truncated ({@link

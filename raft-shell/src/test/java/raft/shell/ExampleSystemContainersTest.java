@@ -34,8 +34,8 @@ final class ExampleSystemContainersTest {
         String said = new String(build.getInputStream().readAllBytes());
         assertThat(build.waitFor()).as(said).isZero();
 
-        // With this seed, half of the run is free of faults. A valid run must reach at least half
-        // of --rate. 30 clients reach that even if every request times out.
+        // With this seed, half of the run is free of faults. A valid run needs at least 50
+        // requests per second. The 30 clients send that many even if every request times out.
         String options = "--nodes 1 --seed 3151035 --rate 100 --concurrency 30 --time-limit ";
         JsonNode results =
                 CommandRun.results(

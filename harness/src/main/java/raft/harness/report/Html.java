@@ -25,7 +25,7 @@ public final class Html {
         return out.toString();
     }
 
-    /** Returns the name that all pages use for a verdict. */
+    /** Returns the name of a verdict that people see on a page. */
     static String verdictName(String verdict) {
         return switch (verdict) {
             case "valid" -> "Valid";

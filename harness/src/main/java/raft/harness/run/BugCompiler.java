@@ -43,7 +43,7 @@ import javax.tools.ToolProvider;
 final class BugCompiler {
     private BugCompiler() {}
 
-    /** Returns the classes of the correct node, by their path in a jar. */
+    /** Returns a new map with the classes of the correct node, sorted by their path in a jar. */
     static Map<String, byte[]> correctClasses() throws IOException {
         Path node = location(Bytes.class);
         if (Files.isDirectory(node)) {

@@ -44,8 +44,8 @@ import java.util.stream.Stream;
  * and faults, and writes the history.
  *
  * <p>The loop runs in one thread, so the history is a total order. An invocation is written before
- * the cluster receives it, and a completion after the answer has arrived. So the recorded interval
- * of an operation always contains its real interval.
+ * the cluster receives it, and a completion after the answer has arrived. So an operation never
+ * starts earlier or ends later than the history says.
  *
  * <p>The loop neither sleeps nor reads a clock itself. {@link Cluster#poll} does both, so the same
  * loop also runs on a simulated cluster in virtual time.

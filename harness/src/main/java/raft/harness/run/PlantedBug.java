@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -146,7 +145,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
      * @throws IOException for the same reasons as {@link #compile}
      */
     public Path build(Path sourceRoot, Path folder) throws IOException {
-        Map<String, byte[]> classes = new TreeMap<>(BugCompiler.correctClasses());
+        Map<String, byte[]> classes = BugCompiler.correctClasses();
         classes.putAll(compile(sourceRoot));
         Path jar = Files.createDirectories(folder).resolve("raft-node.jar");
         pack(classes, jar);
@@ -158,7 +157,7 @@ public record PlantedBug(String id, String title, String file, String find, Stri
      *
      * @throws IOException if the text to replace does not occur exactly once
      */
-    public String edited(String text) throws IOException {
+    String edited(String text) throws IOException {
         int at = text.indexOf(find);
         if (at < 0 || text.indexOf(find, at + 1) >= 0) {
             throw new IOException(

@@ -40,7 +40,7 @@ public final class Home {
         return output().resolve("histories");
     }
 
-    /** Returns the folder in which our node is built with a planted bug. */
+    /** Returns the folder for the jar of our node with a planted bug. */
     public static Path planted(PlantedBug bug) {
         return output().resolve("target/planted").resolve(bug.id());
     }

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Tells how an event came about, in plain sentences. It follows the causes back to a request from
- * outside or to a timer that expired. If a timer expired because a node heard nothing, the story
- * also explains the silence.
+ * outside or to a timer that expired. If a timer expired because a node received no messages, the
+ * story explains why none arrived.
  */
 public final class Story {
     /** One sentence, without a full stop, and the event that it describes. */
