@@ -127,11 +127,22 @@ final class Following {
         durability.sendAfterHardState(
                 from, new Message.HeartbeatReply(state.term(), heartbeat.round(), diskFull));
         if (!state.repair.isRunning()) {
-            state.commitUpTo(heartbeat.commit());
+            if (matchesLeaderUpTo(heartbeat.commit())) {
+                state.commitUpTo(heartbeat.commit());
+            }
         } else if (heartbeat.commit() > 0) {
             // The leader believes that this node holds all entries up to the heartbeat's commit
             // index. This node may have lost some of them, so tell the leader.
             durability.sendAfterLog(from, state.repairNeeded(log.lastIndex()));
         }
+    }
+
+    /**
+     * Returns whether this log is known to match the leader's log up to the index. The leader's
+     * word is not enough: a damaged disk may have brought back entries that the leader replaced. An
+     * entry of the current term proves the match (§5.3).
+     */
+    private boolean matchesLeaderUpTo(long index) {
+        return index <= agreedIndex() || log.matches(index, state.term());
     }
 }

@@ -199,7 +199,7 @@ final class WalRecovery {
 
     /**
      * Returns whether the entry that the mark names was read, or lies within the snapshot. If so,
-     * and the log is undamaged, nothing was lost.
+     * and the log is undamaged, no commit can depend on a lost entry.
      *
      * <p>The log may still be less up-to-date than the mark, because a leader can replace the
      * marked entry with entries of an earlier term (Figure 8). Those entries do not move the mark.

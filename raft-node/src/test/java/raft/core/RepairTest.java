@@ -59,6 +59,39 @@ final class RepairTest {
                 "all have the entries", () -> cluster.node(behind).raft().commitIndex() >= 11);
     }
 
+    /**
+     * The leader of term 5 had replaced entry 2, and this node had acknowledged the new entry. Then
+     * the disk lost that write without a trace, so the old entry is back and no repair runs.
+     */
+    @Test
+    void aHeartbeatDoesNotCommitAnEntryThatTheLeaderHadReplaced() {
+        NodeId self = new NodeId("n1");
+        NodeId leader = new NodeId("n2");
+        RaftConfig config = RaftConfig.defaults(self, List.of(self, leader, new NodeId("n3")), 7);
+        List<Entry> log = List.of(entry(1, 1), entry(2, 2));
+        Raft raft = new Raft(config, new Recovered(new LogWrite.HardState(5, null), log), 0);
+
+        raft.step(0, new Event.Receive(leader, new Message.Heartbeat(5, 2, 1)));
+
+        assertThat(raft.commitIndex()).isZero();
+    }
+
+    /** A restarted node must learn the commit index even if the leader has no entries to send. */
+    @Test
+    void aHeartbeatCommitsAnEntryOfTheLeadersTerm() {
+        NodeId leader = cluster.awaitSettledLeader();
+        write(leader, 3);
+        cluster.run(1_000);
+        NodeId restarted = followersOf(leader).getFirst();
+        cluster.node(restarted).crash();
+        cluster.node(restarted).boot();
+        cluster.await("commit", () -> cluster.node(restarted).raft().commitIndex() >= 4);
+    }
+
+    private static Entry entry(long index, long term) {
+        return new Entry(index, term, Entry.Kind.COMMAND, Bytes.EMPTY);
+    }
+
     @Test
     void theRepairedNodeVotesAgain() {
         NodeId leader = cluster.awaitSettledLeader();
