@@ -182,11 +182,14 @@ public final class Peers<L extends Peers.Link> {
     }
 
     private NodeConfig.@Nullable Address addressOf(Configuration.Member member) {
-        NodeConfig.Address inLog = parse(member.address());
         NodeConfig.Address here = settings.get(member.id());
         Configuration.Member first = initial.member(member.id());
         boolean neverMoved = first != null && first.address().equals(member.address());
-        return here != null && (neverMoved || inLog == null) ? here : inLog;
+        if (here != null && neverMoved) {
+            return here;
+        }
+        NodeConfig.Address inLog = parse(member.address());
+        return inLog == null ? here : inLog;
     }
 
     /**

@@ -256,9 +256,7 @@ public final class WalFormat {
 
     private static int checksum(ByteBuffer bytes, int offset, int sizeBytes, long salt) {
         CRC32C crc = new CRC32C();
-        for (int shift = 56; shift >= 0; shift -= 8) {
-            crc.update((int) (salt >>> shift));
-        }
+        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(salt).array());
         crc.update(bytes.slice(offset + 4, sizeBytes - 4));
         return (int) crc.getValue();
     }

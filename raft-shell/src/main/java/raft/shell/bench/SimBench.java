@@ -73,8 +73,11 @@ public final class SimBench implements Callable<Integer> {
         figures.put("simulatedSecondsPerSecondMedian", Math.round(speeds[rounds / 2]));
         figures.put("simulatedSecondsPerSecondMin", Math.round(worst));
         figures.put("simulatedSecondsPerSecondMax", Math.round(best));
-        figures.put("seedsPerSecondOneThread", Math.round(one.seedCount() / one.seconds()));
-        figures.put("seedsPerSecondTwoThreads", Math.round(two.seedCount() / two.seconds()));
+        figures.put(
+                "seedsPerSecondOneThread", Math.round(10 * one.seedCount() / one.seconds()) / 10.0);
+        figures.put(
+                "seedsPerSecondTwoThreads",
+                Math.round(10 * two.seedCount() / two.seconds()) / 10.0);
         figures.put("java", Runtime.version().toString());
         out.println(JsonMapper.shared().writeValueAsString(figures));
         out.flush();
