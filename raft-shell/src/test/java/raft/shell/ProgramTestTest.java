@@ -96,7 +96,9 @@ final class ProgramTestTest {
                         .split(" ");
 
         assertThat(test(words)).as(out + "\n" + err).isZero();
-        assertThat(err.toString()).startsWith("1 process of store.py, real time:");
+        assertThat(err.toString())
+                .startsWith("1 process of store.py, real time:")
+                .contains("need several nodes and are left out: partition");
         assertThat(out.toString()).contains("VALID:").doesNotContain("sim run");
         // Maelstrom numbers its nodes from 0.
         assertThat(folder.resolve("latest/nodes/n0/node.log")).exists();
@@ -159,6 +161,46 @@ final class ProgramTestTest {
                 .isZero();
         assertThat(out.toString())
                 .endsWith("Search more: ./raft sim run --bin " + RAFT + " --time-limit 3s\n");
+    }
+
+    /** Node n3 never takes an entry. Clients notice nothing, so only the course's rules fail. */
+    @Test
+    void savedScenarioKeepsTheRulesOfItsChapter() throws IOException {
+        String handler = "    def append_entries(self, now, source, body):\n";
+        Path deaf = folder.resolve("deaf.py");
+        Files.writeString(
+                deaf,
+                Files.readString(Path.of(RAFT))
+                        .replace(
+                                handler,
+                                handler + "        if self.me == 'n3': body['entries'] = []\n"));
+        String bin = "python3 " + deaf;
+        Path file = folder.resolve("chapter.json");
+        SimOptions options = SimOptions.defaults(1, 3).withChapter(3);
+        ScenarioFile.write(
+                file, new Scenario(options, new FaultPlan(List.of()), 1_500_000_000L, 20, 6));
+
+        assertThat(test("--bin", bin, "--replay", file.toString()))
+                .as(out + "\n" + err)
+                .isEqualTo(1);
+        assertThat(out.toString()).contains("n3 still lacks");
+        String saved = folder.resolve("latest/scenario.json").toString();
+        out.getBuffer().setLength(0);
+        assertThat(Commands.execute(out, err, "sim", "replay", saved, "--bin", bin)).isEqualTo(1);
+        assertThat(out.toString()).contains("n3 still lacks");
+    }
+
+    @Test
+    void recordedSessionIsLoadedWithItsProgram() throws IOException {
+        Path program = Files.writeString(folder.resolve("forgets.sh"), FORGETS);
+        try (Session session = new Session(folder, line -> {})) {
+            PrintWriter writer = new PrintWriter(out, true);
+            Engine shell = Verbs.engine(session, writer, writer);
+            shell.line("up --nodes 1 --bin 'sh " + program + "'; down");
+            out.getBuffer().setLength(0);
+            shell.line("load latest; output n1");
+            assertThat(out.toString()).contains("where it was saved").contains("started\n");
+        }
     }
 
     @Test

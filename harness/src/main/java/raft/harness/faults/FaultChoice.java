@@ -109,7 +109,7 @@ public record FaultChoice(List<Request> requests) {
      * contains it.
      */
     public FaultChoice forPrograms() {
-        List<String> labels = requests.stream().map(Request::label).toList();
+        List<String> labels = labels();
         List<Request> all = new ArrayList<>(requests);
         for (Recipe recipe : Recipe.values()) {
             if (recipe.isForPrograms()
@@ -196,6 +196,11 @@ public record FaultChoice(List<Request> requests) {
                 (family, drawn) ->
                         requests.add(new Request(family.label(), drawn, List.of(), true)));
         return new FaultChoice(requests);
+    }
+
+    /** The names that the user wrote. */
+    public List<String> labels() {
+        return requests.stream().map(Request::label).toList();
     }
 
     /** All kinds that may be injected, including those in recipes. */

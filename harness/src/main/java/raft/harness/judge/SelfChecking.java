@@ -9,4 +9,7 @@ public interface SelfChecking {
      * later results would mean nothing.
      */
     List<Judgment> brokenRules();
+
+    /** Lets the cluster run on after the workload, to check that it recovers. */
+    default void demandLiveness() throws InterruptedException {}
 }

@@ -307,7 +307,14 @@ public final class TestRun {
                         && parameters.nodes() >= 3
                         && parameters.timeMillis() >= RECIPES_MILLIS_MIN;
         if (cluster.nodes().size() + cluster.spares().size() == 1) {
+            List<String> asked = new ArrayList<>(choice.labels());
             choice = choice.ofOneNode();
+            asked.removeAll(choice.labels());
+            if (!asked.isEmpty()) {
+                progress.accept(
+                        "these faults need several nodes and are left out: "
+                                + String.join(", ", asked));
+            }
         }
         plan =
                 FaultPlan.generate(
@@ -409,6 +416,13 @@ public final class TestRun {
         secondsToFirstOperation = secondsSinceProcessStart();
         try {
             interpreter.run();
+            // A program that follows the course must also recover in time.
+            if (parameters.cluster().equals(PROGRAMS)
+                    && cluster instanceof SelfChecking checked
+                    && checked.brokenRules().isEmpty()
+                    && !stopRequested.getAsBoolean()) {
+                checked.demandLiveness();
+            }
         } finally {
             List<Judgment> broken = brokenRules(transitions);
             // A cluster of simulated nodes or programs checks Raft's rules itself, because it knows

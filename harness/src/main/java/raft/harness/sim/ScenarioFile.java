@@ -121,6 +121,9 @@ public final class ScenarioFile {
 
     /** Adds the options that older files lack, with values that keep their runs the same. */
     public static JsonNode completed(JsonNode document) {
+        if (document.path("options") instanceof ObjectNode options) {
+            options.putIfAbsent("chapter", IntNode.valueOf(0));
+        }
         if (document.path("options").path("upkeep") instanceof ObjectNode upkeep) {
             upkeep.putIfAbsent("bulkNanos", LongNode.valueOf(0));
             upkeep.putIfAbsent("loneNanos", LongNode.valueOf(0));

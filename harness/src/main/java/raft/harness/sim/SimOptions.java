@@ -16,6 +16,7 @@ import java.util.function.UnaryOperator;
  * @param appendBytesMax see {@code RaftConfig.Limits}
  * @param inflightAppendsMax see {@code RaftConfig.Limits}
  * @param upkeep snapshots, leases and actions of operators
+ * @param chapter the chapter of docs/course whose rules a program must also obey; 0 for none
  */
 public record SimOptions(
         long seed,
@@ -27,7 +28,8 @@ public record SimOptions(
         Network network,
         Disk disk,
         Process process,
-        Upkeep upkeep) {
+        Upkeep upkeep,
+        int chapter) {
 
     /**
      * Links between nodes. A message's delay is picked uniformly from [min, max). A share of
@@ -136,7 +138,8 @@ public record SimOptions(
                 new Network(100 * MICRO, 400 * MICRO, 5, 30 * MILLI, 1, 1),
                 new Disk(200 * MICRO, 2 * MILLI, 10, 50 * MILLI, 50, 5, 64 << 10),
                 new Process(2, 20 * MILLI, 200),
-                new Upkeep(0, 0, 0, 0, KeyValueStore.SESSION_COUNT_MAX, 64 << 10, 16 << 10, -1));
+                new Upkeep(0, 0, 0, 0, KeyValueStore.SESSION_COUNT_MAX, 64 << 10, 16 << 10, -1),
+                0);
     }
 
     /**
@@ -190,7 +193,8 @@ public record SimOptions(
                                 KeyValueStore.SESSION_COUNT_MAX,
                                 draw.in(3) == 0 ? 64L << 20 : 400 + rather(draw.in(20_000), 20_000),
                                 draw.in(2) == 0 ? 100 + draw.in(500) : 16 << 10,
-                                draw.in(3) == 0 ? 10 : -1));
+                                draw.in(3) == 0 ? 10 : -1),
+                        0);
         SimOptions leasing = drawn.testingLeases(draw.in(4) == 0 ? 10 : 30);
         SimOptions hasty = draw.in(3) == 0 ? leasing.hasty() : leasing;
         return hasty.withWrites(
@@ -275,7 +279,8 @@ public record SimOptions(
                         upkeep.sessionCountMax,
                         16 << 10,
                         upkeep.chunkBytes,
-                        upkeep.leaseDriftPercent));
+                        upkeep.leaseDriftPercent),
+                chapter);
     }
 
     /**
@@ -352,20 +357,26 @@ public record SimOptions(
                         process.hiccupPermille,
                         Math.min(process.hiccupMaxNanos, timeout * 3 / 2),
                         process.driftPpmMax),
-                upkeep);
+                upkeep,
+                chapter);
     }
 
     /** Returns these options with another number of members. */
     public SimOptions withNodes(int count) {
-        return with(count, electionTimeoutNanos);
+        return with(count, electionTimeoutNanos, chapter);
     }
 
     /** Returns these options with another election timeout. */
     public SimOptions withElectionTimeout(long nanos) {
-        return with(nodeCount, nanos);
+        return with(nodeCount, nanos, chapter);
     }
 
-    private SimOptions with(int nodes, long timeoutNanos) {
+    /** Returns these options with the rules of another chapter. */
+    public SimOptions withChapter(int number) {
+        return with(nodeCount, electionTimeoutNanos, number);
+    }
+
+    private SimOptions with(int nodes, long timeoutNanos, int chapterNumber) {
         return new SimOptions(
                 seed,
                 nodes,
@@ -376,7 +387,8 @@ public record SimOptions(
                 network,
                 disk,
                 process,
-                upkeep);
+                upkeep,
+                chapterNumber);
     }
 
     /**
@@ -434,7 +446,8 @@ public record SimOptions(
                 otherNetwork,
                 otherDisk,
                 otherProcess,
-                otherUpkeep);
+                otherUpkeep,
+                chapter);
     }
 
     /**

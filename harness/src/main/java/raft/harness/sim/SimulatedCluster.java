@@ -78,5 +78,6 @@ public interface SimulatedCluster extends Cluster, SelfChecking {
      * the remaining nodes must agree and serve clients again. Each failure is added to {@link
      * #brokenRules}.
      */
+    @Override
     void demandLiveness() throws InterruptedException;
 }

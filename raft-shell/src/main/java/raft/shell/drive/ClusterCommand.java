@@ -206,7 +206,7 @@ public final class ClusterCommand {
                                     + (bug == null ? "" : " --bug " + bug)
                                     + (image == null ? "" : " --image " + image),
                             bug,
-                            programs.words());
+                            programs.given());
             long startNanos = System.nanoTime();
             LiveCluster up =
                     switch (where) {
@@ -517,7 +517,7 @@ public final class ClusterCommand {
                                     "docker",
                                     host.nodes(),
                                     0,
-                                    new Session.Origin("attach " + host.run(), null, ""),
+                                    new Session.Origin("attach " + host.run(), null, null),
                                     (folder, header) ->
                                             new LiveCluster(
                                                     ear -> new GuestCluster(host),

@@ -34,10 +34,9 @@ public final class Session implements AutoCloseable {
      *
      * @param command the shell command that starts the same cluster again
      * @param bug id of the planted bug that its nodes have
-     * @param program the option {@code --bin} and its value, with a leading space; "" for our own
-     *     node
+     * @param program the value of {@code --bin}; null for our own node
      */
-    public record Origin(String command, @Nullable String bug, String program) {}
+    public record Origin(String command, @Nullable String bug, @Nullable String program) {}
 
     /**
      * A moment of a simulated run, saved by the command 'branch': the run's {@link Decision}s, and
@@ -194,9 +193,9 @@ public final class Session implements AutoCloseable {
                 new Parameters(
                         run,
                         kind,
-                        "raft",
+                        began.program() == null ? "raft" : "bin",
                         null,
-                        null,
+                        began.program(),
                         began.bug(),
                         nodes.size(),
                         "shell",

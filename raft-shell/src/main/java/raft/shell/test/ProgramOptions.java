@@ -115,7 +115,12 @@ public final class ProgramOptions {
 
     /** Returns " --bin PROGRAM" for the command that repeats the run, or "" without --bin. */
     public String words() {
-        return bin == null ? "" : " --bin " + ShortPath.quoted(bin.toString());
+        return words(given());
+    }
+
+    /** Returns " --bin PROGRAM", or "" if the program is null. */
+    public static String words(@Nullable String program) {
+        return program == null ? "" : " --bin " + ShortPath.quoted(program);
     }
 
     /**

@@ -180,7 +180,7 @@ public final class ProgramTest {
                         killsAll,
                         simulated.network(),
                         folder,
-                        chapter == null ? null : Chapter.of(chapter)),
+                        Chapter.of(simulated)),
                 progress);
     }
 
@@ -188,7 +188,7 @@ public final class ProgramTest {
     SimOptions simulated(long seed, int nodes) {
         Scenario repeated = saved;
         if (repeated != null) {
-            return repeated.options();
+            return chapter == null ? repeated.options() : repeated.options().withChapter(chapter);
         }
         SimOptions usual = SimOptions.defaults(seed, nodes);
         return options.abilities().steps() ? usual : usual.withNetwork(maelstrom.network());
@@ -200,8 +200,7 @@ public final class ProgramTest {
      * @param file the run's scenario
      */
     List<String> again(Path file) {
-        String again =
-                "./raft test" + options.words() + chapter() + " --replay " + file + arguments();
+        String again = "./raft test" + options.words() + " --replay " + file + arguments();
         return options.abilities().steps()
                 ? List.of(
                         "Repeat it, even after changing the program: " + again,

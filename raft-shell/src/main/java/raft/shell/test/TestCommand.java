@@ -905,7 +905,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                 bug,
                 members.size(),
                 workload,
-                choice().requests().stream().map(FaultChoice.Request::label).toList(),
+                choice().labels(),
                 containers.logFailures(),
                 plan == null ? null : plan.toString(),
                 time.toMillis(),

@@ -14,6 +14,7 @@ import raft.harness.sim.travel.Moment;
 import raft.harness.sim.travel.Travel;
 import raft.shell.command.DurationOption;
 import raft.shell.live.Session;
+import raft.shell.test.ProgramOptions;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -170,7 +171,7 @@ public final class BranchCommands {
                             + target
                             + "; './raft sim replay "
                             + target
-                            + (origin == null ? "" : origin.program())
+                            + ProgramOptions.words(origin == null ? null : origin.program())
                             + "' repeats it");
             return 0;
         }

@@ -249,7 +249,7 @@ public final class LoadCommand extends Verb {
                                         + time.toMillis()
                                         + "ms",
                                 bug,
-                                programs.words()));
+                                programs.given()));
         Judgment judgment = run.result().judgment();
         if (isJson()) {
             Map<String, Object> object = new LinkedHashMap<>();
@@ -340,7 +340,7 @@ public final class LoadCommand extends Verb {
                         journey.options(),
                         journey.decisions(),
                         new Session.Origin(
-                                "load " + file + programs.words(), bugId, programs.words()));
+                                "load " + file + programs.words(), bugId, programs.given()));
         boolean same =
                 up.travel(
                         travel ->

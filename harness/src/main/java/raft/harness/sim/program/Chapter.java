@@ -1,7 +1,10 @@
 package raft.harness.sim.program;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultKind.Family;
+import raft.harness.sim.SimOptions;
 
 import java.util.EnumSet;
 import java.util.Set;
@@ -75,6 +78,11 @@ public enum Chapter {
     /** Returns the chapter with a number from 1 to 7. */
     public static Chapter of(int number) {
         return values()[number - 1];
+    }
+
+    /** Returns the chapter whose rules apply to a run, or null. */
+    public static @Nullable Chapter of(SimOptions options) {
+        return options.chapter() == 0 ? null : of(options.chapter());
     }
 
     boolean isFrom(Chapter first) {

@@ -133,7 +133,7 @@ public final class Course {
                 };
         return said != null || chapter == Chapter.LOG
                 ? said
-                : run(new ProgramRuns(program, abilities, chapter), chapter, seedCount);
+                : run(new ProgramRuns(program, abilities), chapter, seedCount);
     }
 
     private static @Nullable Failure conversation(

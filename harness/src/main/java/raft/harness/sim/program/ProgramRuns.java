@@ -1,7 +1,5 @@
 package raft.harness.sim.program;
 
-import org.jspecify.annotations.Nullable;
-
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
@@ -44,25 +42,16 @@ public final class ProgramRuns {
 
     private final Program program;
     private final Abilities abilities;
-    private final @Nullable Chapter chapter;
 
     /**
      * @param abilities what the program supports; {@link Abilities#steps} must be true
      */
     public ProgramRuns(Program program, Abilities abilities) {
-        this(program, abilities, null);
-    }
-
-    /**
-     * @param chapter the chapter of the course whose rules also apply, or null
-     */
-    public ProgramRuns(Program program, Abilities abilities, @Nullable Chapter chapter) {
         if (!abilities.steps()) {
             throw new IllegalArgumentException("the program does not support virtual time");
         }
         this.program = program;
         this.abilities = abilities;
-        this.chapter = chapter;
     }
 
     /** Wraps the program so that the simulator can run it as the cluster's nodes. */
@@ -136,7 +125,7 @@ public final class ProgramRuns {
                                         false,
                                         options.network(),
                                         folder,
-                                        chapter);
+                                        Chapter.of(options));
                         return new StepCluster(
                                 settings,
                                 node ->
@@ -209,7 +198,8 @@ public final class ProgramRuns {
 
     /** Generates a scenario from a seed, with the settings of one of the course's chapters. */
     Scenario scenario(long seed, Chapter of, long runMillis) {
-        SimOptions options = SimOptions.swarm(seed).withNodes(of.nodeCount);
+        SimOptions options =
+                SimOptions.swarm(seed).withNodes(of.nodeCount).withChapter(of.number());
         return new Scenario(
                 options,
                 plan(seed, Scenario.members(options), runMillis, of.faults()),

@@ -105,12 +105,11 @@ final class StepRules {
                 rules.broken(
                         "answers (§5.3)",
                         node
-                                + " answered a write before it was committed: the cluster has"
-                                + " answered "
+                                + " answered a write before it was committed (answered writes: "
                                 + writtenCount
-                                + " writes, but only "
+                                + ", committed writes: "
                                 + committed
-                                + " are committed");
+                                + ")");
             }
         }
     }
