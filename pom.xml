@@ -252,7 +252,7 @@
       <properties>
         <test.groups>nightly</test.groups>
         <test.threads>1</test.threads>
-        <test.excludedGroups>containers,terminal</test.excludedGroups>
+        <test.excludedGroups/>
       </properties>
     </profile>
     <!-- Publishes the checker as a library; CONTRIBUTING.md has the command. -->

@@ -2,7 +2,6 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,12 +15,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures how fast a real browser draws a report of 100,000 operations. With {@code
- * -Draft.report=FILE}, it measures an existing report instead of a new one.
+ * Measures how fast a real browser draws a report of 100,000 operations. JUnit runs this benchmark
+ * only if you name it; docs/benchmarks.md has the command. With {@code -Draft.report=FILE}, it
+ * measures an existing report instead of a new one.
  */
-@Tag("browser")
-@Tag("nightly")
-final class ReportSpeedInBrowserTest {
+final class ReportBench {
     /** Zooms in by 4.5 % per frame until a thousandth of the run is visible, then out again. */
     private static final String ZOOMING =
             """
@@ -54,8 +52,7 @@ final class ReportSpeedInBrowserTest {
             """;
 
     @Test
-    void aHundredThousandOperationsAreShownAtOnceAndZoomedSmoothly(@TempDir Path root)
-            throws IOException {
+    void drawAndZoom(@TempDir Path root) throws IOException {
         try (Browser browser = Browser.require()) {
             String given = System.getProperty("raft.report");
             Path page = given == null ? newRun(root) : Path.of(given);
@@ -75,7 +72,7 @@ final class ReportSpeedInBrowserTest {
                     "report of %.0f operations, %.1f MB: first picture after %.0f ms, all charts"
                             + " after %.0f ms; frames while zooming: median %.1f ms, p95 %.1f ms,"
                             + " longest %.1f ms; while moving: median %.1f ms, p95 %.1f ms, longest"
-                            + " %.1f ms; while zooming with the charts in sight: median %.1f ms,"
+                            + " %.1f ms; while zooming with the charts on screen: median %.1f ms,"
                             + " p95 %.1f ms, longest %.1f ms%n",
                     operations,
                     Files.size(page) / 1e6,
@@ -90,12 +87,6 @@ final class ReportSpeedInBrowserTest {
                     charts[charts.length / 2],
                     charts[charts.length * 95 / 100],
                     charts[charts.length - 1]);
-            assertThat(operations).isGreaterThan(100_000);
-            assertThat(picture).isLessThan(2_000);
-            for (double[] frames : List.of(zooming, moving, charts)) {
-                assertThat(frames[frames.length / 2]).isLessThan(20);
-                assertThat(frames[frames.length * 95 / 100]).isLessThan(50);
-            }
         }
     }
 

@@ -1,5 +1,6 @@
-# Compares the checker with a search that tries every order, on a million random histories for each model.
-name: fuzz
+# Runs the tests that take too long for each change. They compare the checker with a search that tries every order, on a million
+# random histories for each model. They also kill the lab at every stage of a run, and check that './raft clean' removes everything.
+name: long-tests
 on:
   schedule:
     - cron: "17 1 * * *"
@@ -7,7 +8,7 @@ on:
 permissions:
   contents: read
 jobs:
-  fuzz:
+  test:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
@@ -18,11 +19,13 @@ jobs:
           java-version: "25"
           cache: maven
       - name: Long tests
-        run: mvn -B -Pnightly -Dquick -pl harness -am test
+        run: mvn -B -Pnightly -Dquick test
+        env:
+          RAFT_CONTAINERS: required
       - name: Keep the test reports
         if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: fuzz
+          name: test-reports
           path: "**/target/surefire-reports"
           retention-days: 60
