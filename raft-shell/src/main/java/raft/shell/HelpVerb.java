@@ -64,7 +64,7 @@ final class HelpVerb implements Callable<Integer> {
             case "try" ->
                     out.println(
                             "try COMMAND runs a command. If the command fails, the script"
-                                    + " continues.");
+                                    + " continues.\nA violation still stops the script.");
             case "exit" ->
                     out.println(
                             "exit, or Ctrl-D, leaves the shell. A cluster that the shell started"

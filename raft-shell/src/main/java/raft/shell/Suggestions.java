@@ -117,6 +117,10 @@ final class Suggestions {
             // Do not suggest 'clean', which deletes containers.
             return List.of();
         }
+        if (word.matches("-\\w")) {
+            // Every one-letter option is one typo away from all the others.
+            return names.stream().filter(word::equalsIgnoreCase).toList();
+        }
         // Allow one typo in a short word, and two in a longer one.
         int slips = word.length() < 4 ? 1 : 2;
         return names.stream()

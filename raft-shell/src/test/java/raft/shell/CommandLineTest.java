@@ -80,6 +80,12 @@ final class CommandLineTest {
     }
 
     @Test
+    void oneLetterOptionIsNotTakenForATypoOfAnother() {
+        assertThat(execute("check", "-x")).isEqualTo(254);
+        assertThat(err.toString()).contains("has no option '-x'").doesNotContain("Did you mean");
+    }
+
+    @Test
     void helpGoesToStandardOutput() {
         assertThat(execute("test", "--help")).isZero();
         assertThat(out.toString()).contains("--faults").contains("Examples:");

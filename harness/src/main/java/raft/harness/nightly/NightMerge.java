@@ -58,7 +58,8 @@ public final class NightMerge {
             if (folder.isFinished()) {
                 missing.remove(folder.options().shard());
                 NightSummary summary = folder.summary();
-                score = summary.score() > score[0] ? summary.scores() : score;
+                boolean better = score[1] == 0 || summary.score() > score[0];
+                score = better ? summary.scores() : score;
             }
         }
         NightFolder night = NightFolder.create(root, whole, first.begin());

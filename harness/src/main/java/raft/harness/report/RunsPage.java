@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** The HTML page of all runs: a searchable table, a matrix of verdicts, and trends. */
 public final class RunsPage {
@@ -49,7 +50,14 @@ public final class RunsPage {
                         + "<a href=\"#trends\">Trends</a>"
                         + (nights ? "<a href=\"/nightly/index.html\">Nights</a>" : ""),
                 body.toString(),
-                Map.of("runs", runs, "trends", trends(runs)));
+                Map.of(
+                        "runs",
+                        runs,
+                        "trends",
+                        trends(runs),
+                        "verdictNames",
+                        counts.keySet().stream()
+                                .collect(Collectors.toMap(verdict -> verdict, Html::verdictName))));
     }
 
     private static void table(StringBuilder body) {

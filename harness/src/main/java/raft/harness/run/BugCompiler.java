@@ -87,9 +87,9 @@ final class BugCompiler {
     }
 
     /**
-     * Returns whether the edit removed a non-private field or method, or changed its signature or
-     * constant value. A constant's value matters because Java copies it into every class that uses
-     * it.
+     * Returns whether the edit removed a non-private field or method, or changed its modifiers,
+     * signature or constant value. A constant's value matters because Java copies it into every
+     * class that uses it.
      */
     private static boolean affectsOtherFiles(Map<String, byte[]> classes) throws IOException {
         for (Map.Entry<String, byte[]> edited : classes.entrySet()) {
@@ -112,14 +112,20 @@ final class BugCompiler {
             if (isVisible(field.flags().flags())) {
                 var constant = field.findAttribute(Attributes.constantValue());
                 members.add(
-                        field.fieldName().stringValue()
+                        field.flags().flagsMask()
+                                + " "
+                                + field.fieldName()
                                 + field.fieldType()
                                 + constant.map(value -> value.constant().constantValue()));
             }
         }
         for (MethodModel method : model.methods()) {
             if (isVisible(method.flags().flags())) {
-                members.add(method.methodName().stringValue() + method.methodType());
+                members.add(
+                        method.flags().flagsMask()
+                                + " "
+                                + method.methodName()
+                                + method.methodType());
             }
         }
         return members;

@@ -7,8 +7,7 @@
 
   // ---- Runs ----
   if ($("list")) {
-    const body = $("list").tBodies[0], WORDS = { "insufficient-evidence": "Not enough evidence" };
-    const word = v => WORDS[v] || v[0].toUpperCase() + v.slice(1);
+    const body = $("list").tBodies[0], word = v => D.verdictNames[v];
     const text = D.runs.map(r => [r.name, r.verdict, r.cluster, r.workload, r.faults.join(","), r.plantedBug || "", r.image || "", r.seed, r.why, r.nodes + " nodes"].join(" ").toLowerCase());
     for (const v of [...new Set(D.runs.map(r => r.verdict))].sort()) $("verdict").append(el("option", { value: v }, word(v)));
     let limit = 100, sort = null, down = true;

@@ -73,6 +73,18 @@ final class PlantedBugTest {
     }
 
     @Test
+    void editedModifierThatBreaksOtherFilesIsRefused() throws IOException {
+        var bug =
+                new PlantedBug(
+                        "Z4",
+                        "",
+                        "raft/core/Progress.java",
+                        "long matchIndex() {\n        return matchIndex;",
+                        "static long matchIndex() { return 0;");
+        assertThatThrownBy(() -> bug.compile(SOURCES)).hasMessageContaining("does not compile");
+    }
+
+    @Test
     void unknownBugIsNamed() {
         assertThatThrownBy(() -> PlantedBug.named("../L1")).hasMessageContaining("../L1");
     }

@@ -75,6 +75,7 @@ public final class HelpTopics {
         lines.add(
                 "  * marks a kind that runs only if you name it; naming its family is not enough");
         lines.add("  + marks a recipe: a fixed sequence of faults");
+        lines.add("  ++ marks a recipe that its family includes only when you use --bin");
         return lines;
     }
 
@@ -85,7 +86,10 @@ public final class HelpTopics {
                 names.add(kind.label() + (kind.byNameOnly() ? "*" : ""));
             }
         }
-        Recipe.of(family).forEach(recipe -> names.add(recipe.label() + "+"));
+        Recipe.of(family)
+                .forEach(
+                        recipe ->
+                                names.add(recipe.label() + (recipe.isForPrograms() ? "++" : "+")));
         return names;
     }
 }
