@@ -9,10 +9,6 @@ import java.util.List;
 /** The future events of a simulation, as a binary heap; the earliest comes first. */
 final class Agenda {
     private @Nullable Happening[] heap = new Happening[256];
-
-    /** The time of each event in the heap. Comparing these is faster than reading the events. */
-    private long[] times = new long[heap.length];
-
     private int size;
 
     boolean isEmpty() {
@@ -21,7 +17,8 @@ final class Agenda {
 
     /** Returns the time of the next event, or Long.MAX_VALUE if there is none. */
     long nextNanos() {
-        return size == 0 ? Long.MAX_VALUE : times[0];
+        Happening first = heap[0];
+        return size == 0 || first == null ? Long.MAX_VALUE : first.timeNanos();
     }
 
     /** Returns the next event, or null if there is none. */
@@ -32,9 +29,18 @@ final class Agenda {
     void add(Happening happening) {
         if (size == heap.length) {
             heap = Arrays.copyOf(heap, size * 2);
-            times = Arrays.copyOf(times, size * 2);
         }
-        rise(happening, size++);
+        int at = size++;
+        while (at > 0) {
+            int parent = (at - 1) >>> 1;
+            Happening above = at(parent);
+            if (!happening.before(above)) {
+                break;
+            }
+            heap[at] = above;
+            at = parent;
+        }
+        heap[at] = happening;
     }
 
     /** Removes and returns the next event. There must be one. */
@@ -74,39 +80,23 @@ final class Agenda {
         return null;
     }
 
-    /**
-     * Fills the empty first place. The event came from the end of the heap, so it usually belongs
-     * near the bottom. That is why the gap first moves all the way down.
-     */
     private void sink(Happening happening) {
-        int gap = 0;
-        for (int child = 1; child < size; child = 2 * gap + 1) {
-            if (child + 1 < size && isBefore(child + 1, child)) {
+        int at = 0;
+        while (true) {
+            int child = 2 * at + 1;
+            if (child >= size) {
+                break;
+            }
+            if (child + 1 < size && at(child + 1).before(at(child))) {
                 child++;
             }
-            move(child, gap);
-            gap = child;
+            if (!at(child).before(happening)) {
+                break;
+            }
+            heap[at] = heap[child];
+            at = child;
         }
-        rise(happening, gap);
-    }
-
-    /** Puts the event into the gap, or above it. */
-    private void rise(Happening happening, int gap) {
-        while (gap > 0 && happening.before(at((gap - 1) / 2))) {
-            move((gap - 1) / 2, gap);
-            gap = (gap - 1) / 2;
-        }
-        heap[gap] = happening;
-        times[gap] = happening.timeNanos();
-    }
-
-    private void move(int from, int to) {
-        heap[to] = heap[from];
-        times[to] = times[from];
-    }
-
-    private boolean isBefore(int one, int other) {
-        return times[one] == times[other] ? at(one).before(at(other)) : times[one] < times[other];
+        heap[at] = happening;
     }
 
     private Happening at(int place) {
