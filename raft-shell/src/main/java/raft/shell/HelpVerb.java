@@ -36,7 +36,7 @@ final class HelpVerb implements Callable<Integer> {
             DATA                                      step, back       move by one event
              get put cas delete  single values        goto TARGET      jump to event or time
              append incr add     list, counter, set   pending          what can happen next
-             enqueue dequeue     queue                deliver, drop, dup or delay a message
+             enqueue dequeue     queue                deliver drop dup delay   a message
              acquire release     lock                 branch, save     bookmark; save a run
              workload NAME       background clients  SHELL
             EXPLAIN                                   tour [NAME]      guided tours

@@ -197,7 +197,8 @@ final class CommandRun {
 
     /** Returns the run's folder. Waits until it exists. */
     Path runFolder() throws IOException, InterruptedException {
-        // Keep the first result: a second search could fail while the run renames files.
+        // Keep the files that the wait finds. Searching again could fail while the run renames
+        // files.
         List<Path> files = new ArrayList<>();
         await("run folder", () -> files.addAll(found("test.json")));
         return files.getFirst().getParent();

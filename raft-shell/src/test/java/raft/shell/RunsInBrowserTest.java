@@ -137,7 +137,7 @@ final class RunsInBrowserTest {
     }
 
     @Test
-    void aNightLeadsToItsTests() throws IOException {
+    void pageOfANightlyRunLinksToItsTests() throws IOException {
         browser.open("http://localhost:" + nights.port() + "/");
         browser.find("nav a[href='/nightly/index.html']").click();
         browser.until("document.title === 'Nights' && document.documentElement.dataset.ready");

@@ -164,7 +164,8 @@ final class ShellContainersTest {
         assertThat(Verbs.engine(second, writer, writer).line("kill n1"))
                 .as(answer.toString())
                 .isNotZero();
-        typed(second, "down");
+        assertThat(typed(second, "output n1 --count 1000")).contains("n1");
+        assertThat(typed(second, "down")).contains("you left the cluster");
         first.type("get x\nexit");
         assertThat(first.awaitEnd()).as(first.err()).isZero();
     }

@@ -56,6 +56,26 @@ final class ShellTest {
     }
 
     @Test
+    void aWorkloadThatTheShellCannotCheckIsRefused() {
+        assertThat(script("up sim --seed 7", "workload versioned-register")).isEqualTo(254);
+        assertThat(out.toString()).contains("./raft test --workload versioned-register");
+    }
+
+    @Test
+    void aFamilyHealsKindsWithOtherNames() {
+        assertThat(script("up sim --seed 7", "inject stop-one", "heal kill", "faults")).isZero();
+        assertThat(out.toString()).endsWith("no active faults\n");
+    }
+
+    @Test
+    void optionsOfTheSimulationAreNotIgnored() {
+        assertThat(script("up docker --rough")).isEqualTo(254);
+        assertThat(script("up sim --speed -1")).isEqualTo(254);
+        assertThat(script("up --rough")).isZero();
+        assertThat(session.cluster().isSimulated()).isTrue();
+    }
+
+    @Test
     void aPersonWritesCutsTheLeaderOffAndFindsBothSidesDisagreeing() {
         assertThat(
                         script(

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.shell.command.OwnProcess;
 
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +35,17 @@ final class SimRunTest {
                 .startsWith("The newest violation is from 'sim run', seed ")
                 .contains("VIOLATION after ", "How it came about, newest first:");
         assertThat(why.out().lines().count()).isLessThan(60);
+    }
+
+    @Test
+    void replayOfARecordedRunUsesItsPlantedBug() {
+        String test = "test --cluster sim --bug X2 --workload lock --time-limit 1s --seed 6";
+        assertThat(new Commands(root).run(test.split(" ")).status()).isEqualTo(1);
+
+        String file = root.resolve("latest/scenario.json").toString();
+        StringWriter out = new StringWriter();
+        assertThat(Commands.execute(out, out, "sim", "replay", file, "--check")).isEqualTo(1);
+        assertThat(out.toString()).contains("had the same events", "VIOLATION after ");
     }
 
     @Test

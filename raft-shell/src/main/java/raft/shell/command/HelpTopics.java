@@ -44,12 +44,12 @@ public final class HelpTopics {
         }
         lines.addAll(
                 List.of(
+                        "With --bin, choose register, cas-register or Maelstrom's echo.",
                         "",
                         "Settings, as in --workload counter:keys=1,hot=80:",
                         "  keys=N       number of keys in use at the same time",
                         "  per-key=N    requests per key before a new key takes its place",
-                        "  reads=N      percentage of reads for clients that write; others only"
-                                + " read",
+                        "  reads=N      some clients only read; the others read N % of the time",
                         "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",
                         "  sessions=off do not deduplicate retried requests (workload 'retries'"
@@ -75,7 +75,7 @@ public final class HelpTopics {
         lines.add(
                 "  * marks a kind that runs only if you name it; naming its family is not enough");
         lines.add("  + marks a recipe: a fixed sequence of faults");
-        lines.add("  ++ marks a recipe that its family includes only when you use --bin");
+        lines.add("  ++ marks a recipe that runs if you name it, or name its family with --bin");
         return lines;
     }
 

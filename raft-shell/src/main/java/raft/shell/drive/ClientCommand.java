@@ -47,6 +47,7 @@ import java.util.stream.Collectors;
             "  increment KEY DELTA, list [PREFIX], members, add-learner ID PEER_HOST:PORT,",
             "  promote ID, remove ID, transfer [ID]",
             "  snapshot, elect: the first endpoint takes a snapshot or starts an election",
+            "If the comparison of a cas fails, the exit status is 1.",
             "Examples:",
             "  ./raft client --endpoints n1=10.0.0.1:7101 put color red",
             "  ./raft client --endpoints n1=10.0.0.1:7101,n2=10.0.0.2:7101 transfer n2"

@@ -56,8 +56,9 @@ public final class ClusterCommand {
             description = "Start a cluster. It replaces the one that is up.",
             footer = {
                 "",
-                "At the prompt, simulated time keeps running; see 'speed'. In scripts, it stands"
-                        + " still between commands, so a seed always gives the same output.",
+                "At the prompt, simulated time runs until you use 'why' or time travel; 'speed 1'"
+                        + " restarts it. In scripts, time stands still between commands, so a seed"
+                        + " always gives the same output.",
                 "",
                 "Examples:",
                 "  up                            5 nodes, in Docker if it is running",
@@ -129,8 +130,8 @@ public final class ClusterCommand {
                 names = "--lease",
                 paramLabel = "PERCENT",
                 description =
-                        "allow lease reads, and tolerate this much clock drift (default: no"
-                                + " leases)")
+                        "allow lease reads; they are safe if clock rates differ by at most PERCENT"
+                                + " (default: no leases)")
         @Nullable Integer leasePercent;
 
         @Option(
@@ -177,8 +178,15 @@ public final class ClusterCommand {
                 throw new UsageException(
                         "--bin can only be combined with --nodes, --seed, --rough and --speed");
             }
+            boolean needsSimulation = rough || speed != null;
+            if (needsSimulation && (image != null || kind.equals("docker"))) {
+                throw new UsageException("--rough and --speed need a simulation; write 'up sim'");
+            }
+            if (speed != null) {
+                LiveCluster.checkSpeed(speed);
+            }
             PlantedBug planted = bug(bug);
-            String where = programs.isGiven() ? ProgramTest.KIND : kind;
+            String where = programs.isGiven() ? ProgramTest.KIND : needsSimulation ? "sim" : kind;
             if (where.equals("auto")) {
                 boolean engine = image != null || engineAnswers();
                 where = engine ? "docker" : "sim";
@@ -424,17 +432,21 @@ public final class ClusterCommand {
 
     @Command(
             name = "down",
-            description = "Stop the cluster. Its recorded run is kept.",
+            description = "Stop the cluster, or leave it if you attached to it. Its run is kept.",
             footer = {"", "Example:  down"})
     public static final class Down extends Verb {
         @Override
-        public Integer call() {
+        public Integer call() throws InterruptedException {
             Path folder = cluster().folder();
+            boolean attached = cluster().host() != null;
             session().down();
             if (isJson()) {
                 json(Map.of("run", folder.toString()));
             } else {
-                say("the cluster is down; its run is saved in " + folder);
+                say(
+                        (attached ? "you left the cluster; your" : "the cluster is down; its")
+                                + " run is saved in "
+                                + folder);
             }
             return 0;
         }
@@ -446,7 +458,7 @@ public final class ClusterCommand {
             footer = {
                 "",
                 "You can read, write and inspect the nodes. Only the shell or test that started the"
-                        + " cluster can inject faults, because it must heal them.",
+                        + " cluster can inject faults, or change its leader or members.",
                 "",
                 "Examples:",
                 "  attach               list the other clusters in Docker on this machine",

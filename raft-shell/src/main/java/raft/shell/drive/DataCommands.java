@@ -521,8 +521,8 @@ public final class DataCommands {
             description = "Acquire a lock and print its fencing token.",
             footer = {
                 "",
-                "A lock belongs to one client. Without --client, you are the first client that is"
-                        + " not waiting for an answer.",
+                "A lock belongs to one client. Without --client, the idle client with the lowest"
+                        + " number sends the request.",
                 "",
                 "Examples:",
                 "  acquire door",

@@ -10,6 +10,7 @@ import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
+import raft.harness.docker.engine.RunningCluster;
 import raft.shell.command.DurationOption;
 import raft.shell.command.Verb;
 import raft.shell.live.LiveCluster;
@@ -229,7 +230,9 @@ public final class LookCommands {
             if (cluster().isSimulated()) {
                 return simulated(name);
             }
-            Path file = cluster().folder().resolve("nodes").resolve(name).resolve("node.log");
+            RunningCluster host = cluster().host();
+            Path run = host == null ? cluster().folder() : Path.of(host.record());
+            Path file = run.resolve("nodes").resolve(name).resolve("node.log");
             if (!Files.exists(file)) {
                 throw new UsageException(name + " has not written anything yet");
             }

@@ -11,6 +11,7 @@ import raft.harness.workload.Workloads;
 import raft.shell.command.DurationOption;
 import raft.shell.command.Verb;
 import raft.shell.live.LiveCluster;
+import raft.shell.live.Session;
 import raft.shell.live.Tally;
 import raft.shell.live.UsageException;
 import raft.shell.view.TextLines;
@@ -87,6 +88,12 @@ public final class WorkloadCommand extends Verb {
             spec = Workloads.parse(wanted);
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
+        }
+        if (!Session.canCheck(wanted)) {
+            throw new UsageException(
+                    "the shell cannot check this workload; use './raft test --workload "
+                            + wanted
+                            + "'");
         }
         if (!(rate > 0 && rate <= 10_000)) {
             throw new UsageException("--rate must be above 0 and at most 10000, not " + rate);

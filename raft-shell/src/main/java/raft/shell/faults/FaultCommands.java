@@ -128,7 +128,7 @@ public final class FaultCommands {
     }
 
     /**
-     * @param which a fault's number, a node or a kind; "" matches all
+     * @param which a fault's number, a node, a kind or a family; "" matches all
      */
     private static List<FaultInForce> matching(List<FaultInForce> faults, String which) {
         Pattern word = Pattern.compile("\\b" + Pattern.quote(which) + "\\b");
@@ -138,9 +138,18 @@ public final class FaultCommands {
                                 which.matches("[0-9]+")
                                         ? which.equals(Long.toString(fault.fault().id()))
                                         : fault.fault().kind().startsWith(which)
+                                                || isOfFamily(fault, which)
                                                 || word.matcher(fault.words()).find()
                                                 || word.matcher(fault.fault().action().toString())
                                                         .find())
                 .toList();
+    }
+
+    private static boolean isOfFamily(FaultInForce fault, String family) {
+        return Stream.of(FaultKind.values())
+                .anyMatch(
+                        kind ->
+                                kind.label().equals(fault.fault().kind())
+                                        && kind.family().label().equals(family));
     }
 }

@@ -74,7 +74,14 @@ public final class NodeFaultCommands {
     @Command(
             name = "start",
             description = "Bring back nodes that were killed, stopped or paused.",
-            footer = {"", "Examples:", "  start n3", "  start all"})
+            footer = {
+                "",
+                "If one fault stopped several nodes, all of them come back.",
+                "",
+                "Examples:",
+                "  start n3",
+                "  start all"
+            })
     public static final class Start extends FaultCommand {
         @Parameters(
                 index = "0",

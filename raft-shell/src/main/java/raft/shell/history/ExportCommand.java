@@ -33,6 +33,7 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         description = "Export a history, or part of it, for other tools",
         footer = {
+            "If a request or its answer matches the filters, both are exported.",
             "Formats:",
             "  jsonl       this lab's own format",
             "  edn         Jepsen's history.edn (Knossos, Elle)",

@@ -19,7 +19,7 @@ final class FilterOptions {
     @Option(
             names = "--process",
             paramLabel = "N|nemesis",
-            description = "only this client; 'nemesis' selects the faults")
+            description = "only this process; 'nemesis' selects the faults")
     private @Nullable String process;
 
     @Option(

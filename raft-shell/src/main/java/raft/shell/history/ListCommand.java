@@ -147,7 +147,7 @@ public final class ListCommand implements Callable<Integer> {
 
     private boolean fits(RunSummary run) {
         return isWanted(run.verdict())
-                && (workload == null || run.workload().equals(workload))
+                && (workload == null || (run.workload() + ":").startsWith(workload + ":"))
                 && (cluster == null || run.cluster().equals(cluster.toString()))
                 && (bug == null || bug.equals(run.plantedBug()))
                 && (search == null || holds(run, search.toLowerCase(Locale.ROOT)));

@@ -41,7 +41,9 @@ final class ShowCommand implements Callable<Integer> {
             description = "a recorded run (default: latest)")
     private String run = "latest";
 
-    @Option(names = "--stats", description = "show statistics: outcomes, latencies, errors, faults")
+    @Option(
+            names = "--stats",
+            description = "show statistics of the whole run: outcomes, latencies, errors, faults")
     private boolean stats;
 
     @Option(names = "--timeline", description = "draw faults and the operations of each client")

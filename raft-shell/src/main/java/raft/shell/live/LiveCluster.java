@@ -14,6 +14,8 @@ import raft.harness.cluster.Invocation;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
+import raft.harness.docker.GuestCluster;
+import raft.harness.docker.engine.RunningCluster;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
@@ -904,5 +906,17 @@ public final class LiveCluster implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Throws a usage error if a simulation cannot run at this speed. */
+    public static void checkSpeed(double factor) {
+        if (!(factor >= 0 && factor <= 1000)) {
+            throw new UsageException("the speed must be 0 to 1000, not " + factor);
+        }
+    }
+
+    /** Returns the cluster of another process that this shell has attached to, or null. */
+    public @Nullable RunningCluster host() throws InterruptedException {
+        return ask(cluster -> cluster instanceof GuestCluster guest ? guest.host() : null);
     }
 }

@@ -220,6 +220,13 @@ public final class Session implements AutoCloseable {
         return taken;
     }
 
+    /**
+     * Returns whether the workload fits the checker's model "store", which the shell always uses.
+     */
+    public static boolean canCheck(String workload) {
+        return !workload.startsWith("versioned");
+    }
+
     /** Starts the cluster after the run's folder was created. */
     @FunctionalInterface
     public interface FolderMaker {

@@ -62,7 +62,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
         },
         footer = {
             "--workload, --faults, --cluster and --nodes take comma-separated lists.",
-            "All combinations are tested. Use + to combine faults in one test.",
+            "Each combination is one test. So --faults partition,kill gives two tests,",
+            "and --faults partition+kill gives one test with both faults.",
             "Examples:",
             "  ./raft nightly --budget 8h",
             "  ./raft nightly --cluster sim --faults none,all --nodes 3,5 --budget 20m",
@@ -103,8 +104,8 @@ public final class NightlyCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "docker|sim",
             description =
-                    "where the nodes run (default: docker,sim; only sim if you use --on or have no"
-                            + " Docker)")
+                    "where the nodes run (default: docker,sim; only sim on a Swarm, on Kubernetes"
+                            + " or without Docker)")
     private List<ClusterKind> clusters = List.of();
 
     @Option(
@@ -167,8 +168,8 @@ public final class NightlyCommand implements Callable<Integer> {
             defaultValue = "30",
             paramLabel = "N",
             description =
-                    "keep valid runs only for the newest N nights; runs with another verdict are"
-                            + " always kept (default: 30)")
+                    "delete valid runs after N nights (default: 30); only the first valid run of"
+                            + " each combination keeps its history; other runs are always kept")
     private int keepNights;
 
     @Mixin private ShardOptions shards = new ShardOptions();

@@ -4,12 +4,15 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
+import raft.harness.report.RunFiles;
 import raft.harness.report.ShortPath;
 import raft.harness.sim.program.Abilities;
 import raft.harness.sim.program.Contact;
 import raft.harness.sim.program.Program;
 import raft.harness.sim.program.ProgramRuns;
 import raft.shell.live.UsageException;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -111,6 +114,19 @@ public final class ProgramOptions {
     /** Uses this program, unless the user named one. */
     public void setDefault(String program) {
         bin = bin == null ? Path.of(program) : bin;
+    }
+
+    /**
+     * Uses the program of the recorded run whose folder holds the file, if the run had a program.
+     *
+     * @return the run's planted bug, or null
+     */
+    public @Nullable String useNodesOf(Path file) {
+        JsonNode test = new RunFiles(file.resolveSibling("")).test();
+        if (test.path("bin").isString()) {
+            setDefault(test.path("bin").asString());
+        }
+        return test.path("plantedBug").isString() ? test.path("plantedBug").asString() : null;
     }
 
     /** Returns " --bin PROGRAM" for the command that repeats the run, or "" without --bin. */

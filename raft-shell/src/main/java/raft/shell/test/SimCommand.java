@@ -145,7 +145,9 @@ public final class SimCommand implements Runnable {
     static final class Chosen {
         @Parameters(
                 paramLabel = "SEED|FILE",
-                description = "a seed, or a saved run such as scenario.json")
+                description =
+                        "a seed, or a run's scenario.json; for any other file, give the same --bug"
+                                + " or --bin as in the original run")
         String what = "";
 
         @Option(
@@ -181,6 +183,15 @@ public final class SimCommand implements Runnable {
         @Mixin ProgramOptions programs = new ProgramOptions();
 
         private @Nullable ProgramRuns runs;
+
+        /**
+         * If the file is in a run's folder, uses that run's nodes, unless the user named others.
+         */
+        void useNodesOfItsRun() {
+            if (bug == null && !programs.isGiven() && Files.isRegularFile(Path.of(what))) {
+                bug = programs.useNodesOf(Path.of(what));
+            }
+        }
 
         Scenario scenario(CommandSpec spec) throws IOException, InterruptedException {
             boolean isSeed = what.matches("-?[0-9]{1,18}");
@@ -237,6 +248,7 @@ public final class SimCommand implements Runnable {
         @Override
         public Integer call() throws IOException, InterruptedException {
             PrintWriter out = spec.commandLine().getOut();
+            chosen.useNodesOfItsRun();
             if (JourneyFile.isOne(Path.of(chosen.what))) {
                 return journey(JourneyFile.read(Path.of(chosen.what)), out);
             }
@@ -247,7 +259,9 @@ public final class SimCommand implements Runnable {
                 print(
                         out,
                         difference.isEmpty() ? "the repeated run had the same events" : difference);
-                return difference.isEmpty() ? ExitStatus.VALID : ExitStatus.VIOLATION;
+                if (!difference.isEmpty()) {
+                    return ExitStatus.VIOLATION;
+                }
             }
             NodeCode code = chosen.code(spec);
             if (events) {
@@ -373,7 +387,7 @@ public final class SimCommand implements Runnable {
             name = "shrink",
             mixinStandardHelpOptions = true,
             description = "Make a failing run smaller and save it",
-            footer = {"Example: raft sim shrink 8 --bug M1 --file small.json"})
+            footer = {"Example: raft sim shrink 8 --bug M1"})
     static final class Shrink implements Callable<Integer> {
         @Mixin Chosen chosen = new Chosen();
 
@@ -388,9 +402,9 @@ public final class SimCommand implements Runnable {
         @Option(
                 names = "--file",
                 paramLabel = "FILE",
-                defaultValue = "scenario.json",
-                description = "file to write (default: scenario.json)")
-        Path file = Path.of("scenario.json");
+                defaultValue = "small.json",
+                description = "file to write (default: small.json)")
+        Path file = Path.of("small.json");
 
         @Spec
         @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -399,6 +413,7 @@ public final class SimCommand implements Runnable {
         @Override
         public Integer call() throws IOException, InterruptedException {
             PrintWriter out = spec.commandLine().getOut();
+            chosen.useNodesOfItsRun();
             NodeCode code = chosen.code(spec);
             Scenario scenario = chosen.scenario(spec);
             SimRun.Result first = SimRun.run(scenario, code, null);

@@ -174,6 +174,11 @@ final class SimRunCommand implements Callable<Integer> {
                     "--time-limit must be between " + secondsMin + "s and 3600s");
         }
         SimCommand.checkWorkload(spec, programs.isGiven() ? programs.workload(workload) : workload);
+        if (nodes != 0 && !programs.isGiven()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--nodes needs --bin; for our own node, each seed chooses the size");
+        }
         Path root = store == null ? Home.histories() : store;
         if (!shards.isLocal()) {
             return shards.collect(root, List.of(), parts -> merge(root, parts));

@@ -117,7 +117,9 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     @Option(
             names = "--against",
             paramLabel = "SYSTEM|IMAGE",
-            description = "with --system or --image: also test this system or image, and compare")
+            description =
+                    "also test a second store (with --system) or a second image (with --image), and"
+                            + " compare")
     @Nullable String against;
 
     @Option(
@@ -210,8 +212,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             paramLabel = "DURATION",
             converter = DurationOption.class,
             description =
-                    "longest wait for an answer (default: 500ms; at least 1s for a --bin program"
-                            + " that runs in real time)")
+                    "longest wait for an answer (default: 500ms); a --bin program in real time"
+                            + " always gets at least 1s")
     @Nullable Duration givenTimeout;
 
     private Duration operationTimeout = Duration.ofMillis(500);
@@ -712,8 +714,11 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                         + " --bin or --cluster sim");
         requireOperations();
         require(
-                against == null || image != null || (!isOurs() && !compose.isGiven()),
-                "--against compares two systems or two images, so it needs --system or --image");
+                against == null
+                        || image != null
+                        || (!isOurs() && !compose.isGiven() && !against.equals(SystemLoader.OURS)),
+                "--against compares two other stores or two images, so it needs --system or"
+                        + " --image; it cannot compare our own node");
         if (against != null && image == null) {
             load(against);
         }

@@ -9,7 +9,6 @@ import picocli.CommandLine.Parameters;
 
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
-import raft.harness.report.RunFiles;
 import raft.harness.report.RunList;
 import raft.harness.run.PlantedBug;
 import raft.harness.sim.NodeCode;
@@ -35,8 +34,6 @@ import raft.shell.test.SimCommand;
 import raft.shell.view.Paint;
 import raft.shell.view.TextLines;
 
-import tools.jackson.databind.JsonNode;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +49,8 @@ import java.util.function.Predicate;
         description = "Open a simulated run, so that you can step forwards and back in it.",
         footer = {
             "",
-            "A seed gives the same run as './raft sim" + " replay SEED'.",
+            "A seed gives the same run as './raft sim replay SEED'.",
+            "Runs of the workload versioned-register cannot be loaded.",
             "",
             "Examples:",
             "  load 42",
@@ -114,7 +112,9 @@ public final class LoadCommand extends Verb {
         }
         if (what != null && !what.matches("-?[0-9]{1,18}")) {
             Path file = file(what);
-            useNodesOf(file);
+            if (bug == null && !programs.isGiven()) {
+                bug = programs.useNodesOf(file);
+            }
             findProgram();
             return JourneyFile.isOne(file)
                     ? journey(JourneyFile.read(file), file)
@@ -127,17 +127,6 @@ public final class LoadCommand extends Verb {
     private void findProgram() throws IOException, InterruptedException {
         if (programs.isGiven()) {
             runs = programs.runs(bug);
-        }
-    }
-
-    /** Uses the program or the planted bug of a recorded run, unless an option overrides it. */
-    private void useNodesOf(Path file) {
-        JsonNode test = new RunFiles(file.resolveSibling("")).test();
-        if (test.path("bin").isString()) {
-            programs.setDefault(test.path("bin").asString());
-        }
-        if (test.path("plantedBug").isString() && bug == null) {
-            bug = test.path("plantedBug").asString();
         }
     }
 
@@ -156,21 +145,15 @@ public final class LoadCommand extends Verb {
                 : program.scenario(seed, nodes, time.toMillis(), programs.workload(workload));
     }
 
-    /**
-     * Rejects workloads that do not fit the checker's model "store", which the shell always uses.
-     */
+    /** Rejects workloads that the shell cannot check. */
     private static Scenario checkable(Scenario scenario) {
-        if (!isCheckable(scenario)) {
+        if (!Session.canCheck(scenario.workload())) {
             throw new UsageException(
                     "'load' cannot check the workload "
                             + scenario.workload()
                             + "; use './raft sim replay'");
         }
         return scenario;
-    }
-
-    private static boolean isCheckable(Scenario scenario) {
-        return !scenario.workload().startsWith("versioned");
     }
 
     /** Returns the file to load, given its path, a run's folder, or a name from 'history list'. */
@@ -217,7 +200,8 @@ public final class LoadCommand extends Verb {
                 session().announce("no failure yet; trying seed " + seed + " …");
             }
             Scenario scenario = scenario(seed);
-            Recorded recorded = isCheckable(scenario) ? Recorded.of(scenario, code) : null;
+            Recorded recorded =
+                    Session.canCheck(scenario.workload()) ? Recorded.of(scenario, code) : null;
             if (recorded != null && recorded.isSeenToFail()) {
                 return begin(scenario, recorded, code, Long.toString(seed));
             }

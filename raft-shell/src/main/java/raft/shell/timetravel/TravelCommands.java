@@ -199,9 +199,7 @@ public final class TravelCommands {
                 throw new UsageException("only simulated clusters can change their speed");
             }
             if (factor != null) {
-                if (!(factor >= 0 && factor <= 1000)) {
-                    throw new UsageException("the speed must be 0 to 1000, not " + factor);
-                }
+                LiveCluster.checkSpeed(factor);
                 up.setSpeed(factor);
             }
             if (isJson()) {

@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
-import raft.harness.docker.GuestCluster;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.faults.ActiveFault;
 import raft.harness.sim.Steppable;
@@ -66,7 +65,7 @@ final class Reader {
 
     Reader(LiveCluster up) throws InterruptedException {
         this.up = up;
-        host = up.ask(cluster -> cluster instanceof GuestCluster guest ? guest.host() : null);
+        host = up.host();
         test =
                 host == null || host.record().isEmpty()
                         ? null

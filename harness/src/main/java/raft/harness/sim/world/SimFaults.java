@@ -167,11 +167,9 @@ final class SimFaults {
     }
 
     private String impossible(FaultAction action) {
-        int bound = world.options.upkeep().leaseDriftPercent();
-        return action instanceof FaultAction.ClockDrift && bound >= 0
-                ? "leases are on, and they are safe only if clock rates differ by at most "
-                        + bound
-                        + " %"
+        boolean leases = world.options.upkeep().leaseDriftPercent() >= 0;
+        return action instanceof FaultAction.ClockDrift && leases
+                ? "leases are on, and a clock that drifts could make them unsafe"
                 : SimulatedFaults.reason(action);
     }
 
