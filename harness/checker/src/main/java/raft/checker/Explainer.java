@@ -766,7 +766,7 @@ final class Explainer {
                                 + refused.process()
                                 + " (event "
                                 + refused.index()
-                                + ") had been refused.");
+                                + ") is recorded as failed.");
     }
 
     /** Describes a contradiction; {@code c} are its culprits. */

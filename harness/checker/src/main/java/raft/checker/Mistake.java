@@ -65,9 +65,9 @@ final class Mistake {
                                             : reason == Contradiction.WAS_NEVER_ENQUEUED
                                                     ? ", which no client had enqueued."
                                                     : ", which was never written.")
-                            : kind("Refused write")
+                            : kind("Failed write")
                                     + did(0)
-                                    + ", but the write of that value had been refused.";
+                                    + ", but the write of that value is recorded as failed.";
             case WAS_WRITTEN_ONLY_LATER ->
                     kind("Value from the future") + did(0) + " before it was written.";
             case BOTH_TOOK_THE_SAME_VALUE ->
@@ -166,7 +166,7 @@ final class Mistake {
     /**
      * Returns the invocation of a failed attempt to write {@code value}, or null if there is none.
      *
-     * @param reader an operation on the same key
+     * @param reader the operation that saw {@code value}; only writes to its key count
      */
     static @Nullable HistoryEvent refusedWrite(
             List<HistoryEvent> events, HistoryEvent reader, Value value) {

@@ -81,7 +81,7 @@ public final class Outcomes {
         return switch (ending.certainty) {
             case HAPPENED -> HistoryEvent.Type.OK;
             case DID_NOT_HAPPEN -> HistoryEvent.Type.FAIL;
-            // A read without an answer proves nothing, whether or not it was executed.
+            // A read changes nothing, so without an answer it can be FAIL, even if it was executed.
             case UNCERTAIN -> READS.contains(f) ? HistoryEvent.Type.FAIL : HistoryEvent.Type.INFO;
         };
     }

@@ -31,8 +31,8 @@ public final class Minimiser {
 
     /**
      * @param failure the original failure. The minimised run must break the same rule. If the
-     *     original failed before the final liveness check, the minimised run must too, because the
-     *     shell cannot step through that check.
+     *     original broke a safety rule before the final liveness check, the minimised run must too,
+     *     because the shell cannot step through that check.
      * @param seconds maximum real time to spend
      * @param progress receives each smaller scenario that still fails
      */
@@ -137,7 +137,7 @@ public final class Minimiser {
         return fails(written) ? written : scenario;
     }
 
-    /** Removes everything that would start after the failure. */
+    /** If a broken rule ended the run early, removes everything that would start later. */
     private Scenario cutBehind(Scenario now) {
         SimRun.Result result = SimRun.run(now, code, null);
         long end = Math.min(now.runNanos(), result.simulatedNanos() + 1);

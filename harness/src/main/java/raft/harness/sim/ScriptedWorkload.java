@@ -78,7 +78,7 @@ final class ScriptedWorkload implements Workload {
         return switch (model()) {
             case "queue" -> ofAll(keys, "dequeue", Value.NIL);
             case "versioned-register" -> ofAll(keys, "read", NO_VERSION);
-            // Some locks stay held forever, because their clients have died.
+            // A lock stays held if its client has died, so a final acquire might never succeed.
             case "lock" -> List.of();
             default -> ofAll(keys, "read", Value.NIL);
         };

@@ -28,10 +28,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Injects partitions, kills, pauses and a clock jump on five nodes. Observes the effect on the
- * nodes themselves: which datagrams arrive (over IPv4, and over IPv6 if available), which nodes
- * answer, and what their clocks say. {@link FaultCatalogueContainersTest} and {@link
- * RaftRequestsContainersTest} test all other kinds of faults.
+ * Injects partitions (except flapping), kills, stops, restarts, pauses and a clock jump on five
+ * nodes. Observes the effect on the nodes themselves: which datagrams arrive (over IPv4, and over
+ * IPv6 if available), which nodes answer, and what their clocks say. {@link
+ * FaultCatalogueContainersTest} and {@link RaftRequestsContainersTest} test all other kinds of
+ * faults.
  */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -59,7 +59,7 @@ final class StatusProbeTest {
      * The probe must not mistake a missing answer for a restart.
      */
     @Test
-    void aNodeThatDoesNotAnswerForAWhileReportsNoChangeTwice() throws IOException {
+    void eventsAreNotRepeatedAfterAMissingAnswer() throws IOException {
         var hangs = new AtomicBoolean();
         HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         node.createContext(

@@ -123,7 +123,7 @@ final class CourseTest {
                         + "                if self.role == \"leader\" and entry[\"op\"]:\n"
                         + "                    self.send(entry[\"op\"][\"client\"], type=\"error\","
                         + " code=11, in_reply_to=entry[\"op\"][\"msg_id\"])\n",
-                "but the write of that value had been refused"),
+                "but the write of that value is recorded as failed"),
         READS_ITS_OWN_STATE(
                 5,
                 "            self.save(len(self.log) + 1, [{\"term\": self.term, \"op\": {**body,"
