@@ -18,6 +18,8 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - name: Build the lab, because some tests start it
+        run: ./raft --version
       - name: Long tests
         run: mvn -B -Pnightly -Dquick test
         env:
