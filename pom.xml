@@ -246,7 +246,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Runs only the long tests. Build the lab with ./raft first, then run: mvn -Pnightly -Dquick test -->
+    <!-- Runs only the long tests. They need the lab and its images, so run './raft test' first. Then: mvn -Pnightly -Dquick test -->
     <profile>
       <id>nightly</id>
       <properties>

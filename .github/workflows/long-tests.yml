@@ -18,8 +18,8 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - name: Build the lab, because some tests start it
-        run: ./raft --version
+      - name: Build the lab and its images with a short run
+        run: ./raft test --cluster docker --nodes 1 --faults none --time-limit 3s
       - name: Long tests
         run: mvn -B -Pnightly -Dquick test
         env:

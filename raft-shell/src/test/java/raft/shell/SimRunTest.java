@@ -45,7 +45,10 @@ final class SimRunTest {
         String file = root.resolve("latest/scenario.json").toString();
         StringWriter out = new StringWriter();
         assertThat(Commands.execute(out, out, "sim", "replay", file, "--check")).isEqualTo(1);
-        assertThat(out.toString()).contains("had the same events", "VIOLATION after ");
+        assertThat(out.toString())
+                .contains("using --bug X2", "had the same events", "VIOLATION after ");
+        assertThat(Commands.execute(out, out, "sim", "shrink", file, "--file", file))
+                .isEqualTo(254);
     }
 
     @Test

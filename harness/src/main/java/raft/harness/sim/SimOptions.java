@@ -30,6 +30,15 @@ public record SimOptions(
         Process process,
         Upkeep upkeep,
         int chapter) {
+    /** Number of chapters in docs/course. */
+    private static final int CHAPTER_MAX = 7;
+
+    public SimOptions {
+        if (chapter < 0 || chapter > CHAPTER_MAX) {
+            throw new IllegalArgumentException(
+                    "'chapter' must be 0 to " + CHAPTER_MAX + ", not " + chapter);
+        }
+    }
 
     /**
      * Links between nodes. A message's delay is picked uniformly from [min, max). A share of

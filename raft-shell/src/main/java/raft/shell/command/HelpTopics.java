@@ -75,7 +75,7 @@ public final class HelpTopics {
         lines.add(
                 "  * marks a kind that runs only if you name it; naming its family is not enough");
         lines.add("  + marks a recipe: a fixed sequence of faults");
-        lines.add("  ++ marks a recipe that runs if you name it, or name its family with --bin");
+        lines.add("  ++ marks a recipe that you must name; with --bin, its family is enough");
         return lines;
     }
 

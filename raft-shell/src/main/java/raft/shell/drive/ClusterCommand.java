@@ -436,7 +436,7 @@ public final class ClusterCommand {
             footer = {"", "Example:  down"})
     public static final class Down extends Verb {
         @Override
-        public Integer call() throws InterruptedException {
+        public Integer call() {
             Path folder = cluster().folder();
             boolean attached = cluster().host() != null;
             session().down();

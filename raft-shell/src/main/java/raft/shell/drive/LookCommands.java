@@ -231,6 +231,11 @@ public final class LookCommands {
                 return simulated(name);
             }
             RunningCluster host = cluster().host();
+            if (host != null && host.record().isEmpty()) {
+                throw new UsageException(
+                        "the folder of this cluster's run is unknown; use 'output' in the shell"
+                                + " that started it");
+            }
             Path run = host == null ? cluster().folder() : Path.of(host.record());
             Path file = run.resolve("nodes").resolve(name).resolve("node.log");
             if (!Files.exists(file)) {

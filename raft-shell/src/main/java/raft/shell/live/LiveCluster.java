@@ -916,7 +916,7 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     /** Returns the cluster of another process that this shell has attached to, or null. */
-    public @Nullable RunningCluster host() throws InterruptedException {
-        return ask(cluster -> cluster instanceof GuestCluster guest ? guest.host() : null);
+    public @Nullable RunningCluster host() {
+        return cluster instanceof GuestCluster guest ? guest.host() : null;
     }
 }

@@ -36,6 +36,7 @@ import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.command.OutputForm;
 import raft.shell.command.SecondsOption;
+import raft.shell.live.UsageException;
 import raft.shell.timetravel.StoryView;
 import raft.shell.view.TextLines;
 
@@ -187,9 +188,12 @@ public final class SimCommand implements Runnable {
         /**
          * If the file is in a run's folder, uses that run's nodes, unless the user named others.
          */
-        void useNodesOfItsRun() {
+        void useNodesOfItsRun(PrintWriter out) {
             if (bug == null && !programs.isGiven() && Files.isRegularFile(Path.of(what))) {
                 bug = programs.useNodesOf(Path.of(what));
+                if (!words().isEmpty()) {
+                    print(out, "using" + words() + ", as the recorded run did");
+                }
             }
         }
 
@@ -248,7 +252,7 @@ public final class SimCommand implements Runnable {
         @Override
         public Integer call() throws IOException, InterruptedException {
             PrintWriter out = spec.commandLine().getOut();
-            chosen.useNodesOfItsRun();
+            chosen.useNodesOfItsRun(out);
             if (JourneyFile.isOne(Path.of(chosen.what))) {
                 return journey(JourneyFile.read(Path.of(chosen.what)), out);
             }
@@ -413,7 +417,12 @@ public final class SimCommand implements Runnable {
         @Override
         public Integer call() throws IOException, InterruptedException {
             PrintWriter out = spec.commandLine().getOut();
-            chosen.useNodesOfItsRun();
+            Path input = Path.of(chosen.what);
+            if (Files.exists(input) && Files.exists(file) && Files.isSameFile(input, file)) {
+                throw new UsageException(
+                        "shrinking would overwrite " + input + "; name another file with --file");
+            }
+            chosen.useNodesOfItsRun(out);
             NodeCode code = chosen.code(spec);
             Scenario scenario = chosen.scenario(spec);
             SimRun.Result first = SimRun.run(scenario, code, null);

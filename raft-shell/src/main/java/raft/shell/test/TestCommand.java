@@ -714,11 +714,12 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                         + " --bin or --cluster sim");
         requireOperations();
         require(
-                against == null
-                        || image != null
-                        || (!isOurs() && !compose.isGiven() && !against.equals(SystemLoader.OURS)),
+                against == null || image != null || (!isOurs() && !compose.isGiven()),
                 "--against compares two other stores or two images, so it needs --system or"
-                        + " --image; it cannot compare our own node");
+                        + " --image");
+        require(
+                image != null || !SystemLoader.OURS.equals(against),
+                "--against cannot compare a store with our own node; run two tests instead");
         if (against != null && image == null) {
             load(against);
         }

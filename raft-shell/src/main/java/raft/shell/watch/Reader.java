@@ -63,7 +63,7 @@ final class Reader {
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private List<Fault> lastFaults = List.of();
 
-    Reader(LiveCluster up) throws InterruptedException {
+    Reader(LiveCluster up) {
         this.up = up;
         host = up.host();
         test =
