@@ -113,7 +113,11 @@ public final class ScenarioFile {
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist", e);
         } catch (JacksonException e) {
-            throw new IOException(file + " is not a scenario: " + e.getOriginalMessage(), e);
+            String why =
+                    e.getCause() instanceof IllegalArgumentException invalid
+                            ? invalid.getMessage()
+                            : e.getOriginalMessage();
+            throw new IOException(file + " is not a scenario: " + why, e);
         } catch (IllegalArgumentException | NullPointerException e) {
             throw new IOException(file + " is not a scenario: " + e.getMessage(), e);
         }
