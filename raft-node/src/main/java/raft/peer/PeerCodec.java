@@ -19,8 +19,8 @@ import java.util.List;
  *
  * <p>A message's fields are written in the order in which its record declares them. A long takes 8
  * bytes, and a boolean is one byte, 0 or 1. A text is a two-byte length followed by UTF-8. A list
- * of entries starts with a four-byte count. Each entry has its index, its term, one byte for its
- * kind, a four-byte length and the payload. A frame with extra bytes is refused. This class checks
+ * of entries starts with a four-byte count. An entry is written as index, term, kind (one byte),
+ * payload length (four bytes) and payload. A frame with extra bytes is refused. This class checks
  * only the format; {@code raft.core} checks Raft's rules.
  */
 public final class PeerCodec {

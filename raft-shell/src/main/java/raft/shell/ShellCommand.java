@@ -154,7 +154,7 @@ final class ShellCommand extends Verb {
         if (up != null) {
             session.close();
             if (session.isInteractive()) {
-                say("the cluster is down; its run is saved in " + up.folder());
+                say(up.closedWords());
             }
         }
         return status;

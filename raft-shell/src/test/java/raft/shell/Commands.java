@@ -26,6 +26,11 @@ record Commands(Path root) {
         return new Ended(status, out.toString(), err.toString());
     }
 
+    /** Runs a test in the simulation. The options are separated by spaces. */
+    Ended simulate(String options) {
+        return run(("test --cluster sim " + options).split(" "));
+    }
+
     /** Runs one command in this JVM and returns its exit status. */
     static int execute(StringWriter out, StringWriter err, String... words) {
         CommandLine commandLine =

@@ -36,17 +36,7 @@ final class CoverageKeptTest {
 
     private Commands.Ended test() {
         Commands.Ended ended =
-                new Commands(root)
-                        .run(
-                                "test",
-                                "--cluster",
-                                "sim",
-                                "--time-limit",
-                                "10s",
-                                "--seed",
-                                "3",
-                                "--faults",
-                                "kill,partition");
+                new Commands(root).simulate("--time-limit 10s --seed 3 --faults kill,partition");
         assertThat(ended.status()).as(ended.err()).isIn(0, 2);
         return ended;
     }

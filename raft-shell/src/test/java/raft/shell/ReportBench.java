@@ -101,20 +101,9 @@ final class ReportBench {
     private static Path newRun(Path root) throws IOException {
         Commands.Ended ended =
                 new Commands(root)
-                        .run(
-                                "test",
-                                "--cluster",
-                                "sim",
-                                "--time-limit",
-                                "75s",
-                                "--rate",
-                                "2000",
-                                "--concurrency",
-                                "20",
-                                "--faults",
-                                "partition,kill,pause,packets",
-                                "--seed",
-                                "5");
+                        .simulate(
+                                "--time-limit 75s --rate 2000 --concurrency 20 --faults"
+                                        + " partition,kill,pause,packets --seed 5");
         assertThat(ended.status()).as(ended.err()).isIn(0, 2);
         return new RunList(root).find("latest").resolve("report.html");
     }

@@ -40,22 +40,9 @@ final class ReportInBrowserTest {
         browser = Browser.require();
         Commands.Ended ended =
                 new Commands(root)
-                        .run(
-                                "test",
-                                "--cluster",
-                                "sim",
-                                "--bug",
-                                "X2",
-                                "--workload",
-                                "lock",
-                                "--faults",
-                                "partition,kill,pause,packets",
-                                "--time-limit",
-                                "30s",
-                                "--rate",
-                                "100",
-                                "--seed",
-                                "6");
+                        .simulate(
+                                "--bug X2 --workload lock --faults partition,kill,pause,packets"
+                                        + " --time-limit 30s --rate 100 --seed 6");
         assertThat(ended.status()).as(ended.err()).isEqualTo(1);
         run = new RunList(root).find("latest").toRealPath();
         url = run.resolve("report.html").toUri().toString();

@@ -39,8 +39,8 @@ final class SimRunTest {
 
     @Test
     void replayOfARecordedRunUsesItsPlantedBug() {
-        String test = "test --cluster sim --bug X2 --workload lock --time-limit 1s --seed 6";
-        assertThat(new Commands(root).run(test.split(" ")).status()).isEqualTo(1);
+        String options = "--bug X2 --workload lock --time-limit 1s --seed 6";
+        assertThat(new Commands(root).simulate(options).status()).isEqualTo(1);
 
         String file = root.resolve("latest/scenario.json").toString();
         StringWriter out = new StringWriter();

@@ -750,22 +750,22 @@ final class Explainer {
 
     private String neverWritten(Part where, int reader) {
         int end = where.completions()[reader];
-        HistoryEvent refused =
+        HistoryEvent failed =
                 end < 0
                         ? null
-                        : Mistake.refusedWrite(
+                        : Mistake.failedWrite(
                                 events,
                                 events.get(where.invocations()[reader]),
                                 events.get(end).value());
         return whole(where, reader)
-                + (refused == null
+                + (failed == null
                         ? ", but nobody ever wrote " + wanted(where, reader) + "."
                         : ", but the "
-                                + refused.f()
+                                + failed.f()
                                 + " of this value by process "
-                                + refused.process()
+                                + failed.process()
                                 + " (event "
-                                + refused.index()
+                                + failed.index()
                                 + ") is recorded as failed.");
     }
 

@@ -57,7 +57,7 @@ final class Mistake {
             case HAD_BEEN_OVERWRITTEN -> stale(0, 2);
             case STAND_APART -> stale(3, 2);
             case WAS_NEVER_WRITTEN, WAS_NEVER_ADDED, WAS_NEVER_ENQUEUED ->
-                    refusedWrite(events, call(0), answer(0)) == null
+                    failedWrite(events, call(0), answer(0)) == null
                             ? kind("Invented value")
                                     + did(0)
                                     + (reason == Contradiction.WAS_NEVER_ADDED
@@ -168,7 +168,7 @@ final class Mistake {
      *
      * @param reader the operation that saw {@code value}; only writes to its key count
      */
-    static @Nullable HistoryEvent refusedWrite(
+    static @Nullable HistoryEvent failedWrite(
             List<HistoryEvent> events, HistoryEvent reader, Value value) {
         Map<Long, HistoryEvent> open = new HashMap<>();
         for (HistoryEvent event : events) {

@@ -503,7 +503,7 @@ public final class Interpreter {
             changedMillis = nowMillis;
         }
         long nextMillis = nextStartMillis();
-        for (PlannedFault fault : inForce.values().toArray(PlannedFault[]::new)) {
+        for (PlannedFault fault : List.copyOf(inForce.values())) {
             long endsMillis = endMillis.getOrDefault(fault.id(), fault.endMillis());
             long latestMillis = Math.max(endsMillis, changedMillis) + UNTIL_PATIENCE_MILLIS;
             if (endsMillis > nowMillis) {

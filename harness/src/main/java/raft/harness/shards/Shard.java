@@ -25,8 +25,8 @@ public record Shard(int number, int of) implements Comparable<Shard> {
     }
 
     /**
-     * Parses a text such as "2/3". "0/3" means "3/3", so a scheduler that numbers its jobs 0, 1, 2
-     * also runs every shard once.
+     * Parses a text such as "2/3". Some schedulers number their jobs from 0, so shard 0 is accepted
+     * too. It means the last shard.
      *
      * @throws IllegalArgumentException with a sentence for the user
      */

@@ -437,16 +437,12 @@ public final class ClusterCommand {
     public static final class Down extends Verb {
         @Override
         public Integer call() {
-            Path folder = cluster().folder();
-            boolean attached = cluster().host() != null;
+            LiveCluster up = cluster();
             session().down();
             if (isJson()) {
-                json(Map.of("run", folder.toString()));
+                json(Map.of("run", up.folder().toString()));
             } else {
-                say(
-                        (attached ? "you left the cluster; your" : "the cluster is down; its")
-                                + " run is saved in "
-                                + folder);
+                say(up.closedWords());
             }
             return 0;
         }

@@ -908,6 +908,13 @@ public final class LiveCluster implements AutoCloseable {
         }
     }
 
+    /** Returns what to tell the user after the shell has closed this cluster. */
+    public String closedWords() {
+        return host() == null
+                ? "the cluster is down; its run is saved in " + folder()
+                : "you left the cluster; your run is saved in " + folder();
+    }
+
     /** Throws a usage error if a simulation cannot run at this speed. */
     public static void checkSpeed(double factor) {
         if (!(factor >= 0 && factor <= 1000)) {

@@ -117,11 +117,16 @@ public final class ProgramOptions {
     }
 
     /**
-     * Uses the program of the recorded run whose folder holds the file, if the run had a program.
+     * If the file is in the folder of a recorded run, uses that run's program or planted bug. Does
+     * nothing if the user gave --bin or --bug.
      *
-     * @return the run's planted bug, or null
+     * @param bug the value of --bug
+     * @return the planted bug to use, or null
      */
-    public @Nullable String useNodesOf(Path file) {
+    public @Nullable String useNodesOf(Path file, @Nullable String bug) {
+        if (bug != null || isGiven()) {
+            return bug;
+        }
         JsonNode test = new RunFiles(file.resolveSibling("")).test();
         if (test.path("bin").isString()) {
             setDefault(test.path("bin").asString());

@@ -189,11 +189,12 @@ public final class SimCommand implements Runnable {
          * If the file is in a run's folder, uses that run's nodes, unless the user named others.
          */
         void useNodesOfItsRun(PrintWriter out) {
-            if (bug == null && !programs.isGiven() && Files.isRegularFile(Path.of(what))) {
-                bug = programs.useNodesOf(Path.of(what));
-                if (!words().isEmpty()) {
-                    print(out, "using" + words() + ", as the recorded run did");
-                }
+            String given = words();
+            if (Files.isRegularFile(Path.of(what))) {
+                bug = programs.useNodesOf(Path.of(what), bug);
+            }
+            if (!words().equals(given)) {
+                print(out, "using" + words() + ", as the recorded run did");
             }
         }
 

@@ -112,9 +112,7 @@ public final class LoadCommand extends Verb {
         }
         if (what != null && !what.matches("-?[0-9]{1,18}")) {
             Path file = file(what);
-            if (bug == null && !programs.isGiven()) {
-                bug = programs.useNodesOf(file);
-            }
+            bug = programs.useNodesOf(file, bug);
             findProgram();
             return JourneyFile.isOne(file)
                     ? journey(JourneyFile.read(file), file)
