@@ -6,11 +6,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import raft.shell.command.Crashes;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.HelpText;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
 import raft.shell.command.OwnProcess;
+import raft.shell.command.SafeOutput;
 import raft.shell.drive.ClientCommand;
 import raft.shell.history.CheckCommand;
 import raft.shell.history.HistoryCommand;
@@ -25,7 +27,11 @@ import raft.shell.test.SimCommand;
 import raft.shell.test.TestCommand;
 import raft.shell.view.TextLines;
 
+import java.io.BufferedWriter;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
@@ -103,10 +109,16 @@ public final class Main implements Runnable {
     }
 
     public static void main(String[] args) {
-        PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+        PrintWriter err = SafeOutput.of(utf8(System.err), isTerminal("err"), true);
+        Crashes crashes = Crashes.watch(err);
         Session session = session(err);
         CommandLine commandLine = commandLine(session, args);
-        commandLine.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
+        // A script gets the exact bytes of a value from 'client get'.
+        boolean exact = args.length > 0 && args[0].equals("client") && !isTerminal("out");
+        commandLine.setOut(
+                exact
+                        ? new PrintWriter(utf8(System.out), true)
+                        : SafeOutput.of(utf8(System.out), isTerminal("out"), true));
         commandLine.setErr(err);
         boolean person = args.length == 0 && isTerminal("in") && isTerminal("out");
         // The hook closes the cluster if the terminal is closed or the process gets SIGTERM.
@@ -117,7 +129,11 @@ public final class Main implements Runnable {
         session.close();
         commandLine.getOut().flush();
         commandLine.getErr().flush();
-        System.exit(status);
+        System.exit(crashes.status(status));
+    }
+
+    private static Writer utf8(OutputStream stream) {
+        return new BufferedWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8));
     }
 
     /**
@@ -219,6 +235,8 @@ public final class Main implements Runnable {
     private static CommandLine withRules(
             CommandLine commandLine, IntSupplier columns, IntSupplier sentence) {
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        // If a handler below fails, picocli would otherwise return 1, which means "violation".
+        commandLine.setExitCodeExceptionMapper(problem -> ExitStatus.FAILURE);
         commandLine.setParameterExceptionHandler(
                 (problem, args) -> {
                     CommandLine failing = problem.getCommandLine();
@@ -263,9 +281,11 @@ public final class Main implements Runnable {
                     }
                     complain(
                             failing,
-                            problem.getMessage() == null
-                                    ? problem.toString()
-                                    : problem.getMessage(),
+                            problem.getCause() instanceof OutOfMemoryError full
+                                    ? Crashes.sentence(full)
+                                    : problem.getMessage() == null
+                                            ? problem.toString()
+                                            : problem.getMessage(),
                             sentence);
                     if (System.getenv("RAFT_DEBUG") != null) {
                         problem.printStackTrace(failing.getErr());

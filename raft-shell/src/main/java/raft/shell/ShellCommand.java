@@ -8,6 +8,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+import raft.checker.history.Encodings;
+import raft.harness.files.UserText;
 import raft.shell.command.OutputForm;
 import raft.shell.command.Verb;
 import raft.shell.drive.ClusterCommand;
@@ -18,14 +20,12 @@ import raft.shell.repl.Engine;
 import raft.shell.repl.Pager;
 import raft.shell.repl.Repl;
 
+import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
 
 /** {@code ./raft shell}: opens the prompt, or runs a script. */
@@ -76,27 +76,29 @@ final class ShellCommand extends Verb {
             return leave(engine().script(List.of(commands.split("\n", -1)), keepGoing, echo));
         }
         if (file != null) {
-            try {
-                return leave(engine().script(Files.readAllLines(file), keepGoing, echo));
-            } catch (NoSuchFileException e) {
-                throw new UsageException("the file " + file + " does not exist");
-            }
+            return leave(engine().script(lines(file), keepGoing, echo));
         }
         if (!Main.isTerminal("in")) {
-            return leave(engine().script(new Lines(), keepGoing, echo));
+            return leave(engine().script(standardInput(), keepGoing, echo));
         }
         return prompt();
     }
 
-    /** Reads standard input line by line, so that a command runs as soon as it arrives. */
-    private static final class Lines implements Iterable<String> {
-        private final BufferedReader in =
-                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-
-        @Override
-        public Iterator<String> iterator() {
-            return in.lines().iterator();
+    private static List<String> lines(Path script) {
+        try {
+            return UserText.read(script).lines().toList();
+        } catch (NoSuchFileException e) {
+            throw new UsageException("the file " + script + " does not exist");
+        } catch (IOException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Reads standard input line by line, so that a command runs as soon as it arrives. */
+    private static Iterable<String> standardInput() throws IOException {
+        var in = new BufferedInputStream(System.in);
+        var lines = new BufferedReader(new InputStreamReader(in, Encodings.of(in)));
+        return () -> lines.lines().iterator();
     }
 
     private Engine engine() {

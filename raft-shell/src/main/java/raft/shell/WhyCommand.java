@@ -8,15 +8,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import raft.checker.Budget;
-import raft.checker.Checker;
 import raft.checker.EventLine;
 import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
+import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryWriter;
-import raft.checker.model.Models;
+import raft.checker.history.Reading;
 import raft.harness.files.FileTools;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.RaftRules;
@@ -34,6 +33,7 @@ import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
 import raft.shell.history.Histories;
 import raft.shell.history.HistoryCheck;
+import raft.shell.history.MeaningOptions;
 import raft.shell.live.Session;
 import raft.shell.repl.LineWords;
 import raft.shell.timetravel.StoryView;
@@ -101,6 +101,8 @@ public final class WhyCommand implements Callable<Integer> {
                             + " PREFIX.md")
     private @Nullable String save;
 
+    @Mixin private MeaningOptions meaningOptions = new MeaningOptions();
+
     @Mixin private Histories histories = new Histories();
 
     @Override
@@ -114,9 +116,9 @@ public final class WhyCommand implements Callable<Integer> {
                             .findFirst()
                             .orElse(null);
             CampaignFolder.Newest searched = CampaignFolder.newestFailure(histories.root());
-            // --model and --save need a history, but 'sim run' records none.
+            // --model, --initial and --save need a history, but 'sim run' records none.
             if (searched != null
-                    && model == null
+                    && !checksAgain()
                     && save == null
                     && (newest == null || isNewer(searched, newest))) {
                 return explain(searched);
@@ -129,28 +131,26 @@ public final class WhyCommand implements Callable<Integer> {
         }
         Path found = histories.find(name);
         RunFiles files = new RunFiles(Files.isDirectory(found) ? found : found.resolveSibling("-"));
-        try (HistoryIndex history = histories.open(name)) {
-            // With --model, ignore the recorded counterexample, which is for the recorded model.
-            // Broken rules still count.
-            Counterexample why = model == null ? Counterexample.of(files, history) : null;
+        // Only the check shows how to read another tool's file, so it comes first.
+        HistoryCheck.Result checked = Files.isDirectory(found) ? null : check(found);
+        if (checked != null && !(checked.verdict() instanceof Verdict.Violation)) {
+            return nothing(checked.verdict());
+        }
+        Reading reading = checked == null ? Reading.PLAIN : checked.meaning().reading();
+        try (HistoryIndex history = histories.open(name, reading)) {
+            // The recorded counterexample is for the recorded model. Broken rules always count.
+            Counterexample why = checksAgain() ? null : Counterexample.of(files, history);
             List<Failure> failures = Failure.of(files, history, why);
-            if (failures.isEmpty() && model == null && hasOtherReasons(files)) {
+            if (failures.isEmpty() && !checksAgain() && hasOtherReasons(files)) {
                 return printReasons(files);
             }
-            if (failures.isEmpty() || model != null) {
-                boolean ruleIsBroken = !failures.isEmpty();
-                switch (judged(Histories.file(found))) {
-                    case Verdict.Valid valid when !ruleIsBroken -> {
-                        return nothing(
-                                Outcome.VALID,
-                                "all "
-                                        + valid.operationCount()
-                                        + " operations are linearizable, so there is nothing to"
-                                        + " explain");
-                    }
-                    case Verdict.Unknown unknown when !ruleIsBroken -> {
-                        return nothing(Outcome.UNKNOWN, unknown.reason());
-                    }
+            if (failures.isEmpty() || checksAgain()) {
+                checked = checked == null ? check(found) : checked;
+                Verdict verdict = checked.verdict();
+                if (failures.isEmpty() && !(verdict instanceof Verdict.Violation)) {
+                    return nothing(verdict);
+                }
+                switch (verdict) {
                     case Verdict.Valid ignored -> {}
                     case Verdict.Unknown unknown ->
                             histories.err().println("raft: " + unknown.reason());
@@ -161,8 +161,10 @@ public final class WhyCommand implements Callable<Integer> {
                 }
             }
             Failure.Context context = failures.getFirst().context(files, history);
+            HistoryHeader header =
+                    checked == null ? history.header() : checked.applied(history.header());
             if (save != null && why != null) {
-                keep(why, context, files, history, save);
+                keep(why, context, files, header, save);
             } else if (save != null) {
                 histories
                         .err()
@@ -177,7 +179,10 @@ public final class WhyCommand implements Callable<Integer> {
                 // printStory replays the run with the recorded model. Skip it if the violation was
                 // found with another model.
                 boolean isRecorded =
-                        why == null || model == null || model.equals(history.header().model());
+                        why == null
+                                || (!meaningOptions.isGiven()
+                                        && (model == null
+                                                || model.equals(history.header().model())));
                 if (!isRecorded || !printStory(files)) {
                     printMessages(failures.getFirst().lastMessages(files, history));
                 }
@@ -267,21 +272,23 @@ public final class WhyCommand implements Callable<Integer> {
      * Checks the history file. Its {@link HistoryIndex} is not used, because the index leaves out
      * unreadable lines.
      */
-    private Verdict judged(Path file) {
-        try {
-            // Opening the index has already printed the warnings.
-            var check =
-                    new HistoryCheck(
-                            file,
-                            file.toString(),
-                            model == null ? null : Models.named(model),
-                            new Budget(timeout, Runtime.getRuntime().maxMemory() / 2),
-                            warning -> {},
-                            Checker.Progress.NONE);
-            return check.run(false).verdict();
-        } catch (IOException | IllegalArgumentException e) {
-            throw histories.usage(String.valueOf(e.getMessage()));
-        }
+    private HistoryCheck.Result check(Path found) {
+        return histories.check(Histories.file(found), meaningOptions, model, timeout);
+    }
+
+    /** Returns whether the user asks for another check than the recorded one. */
+    private boolean checksAgain() {
+        return model != null || meaningOptions.isGiven();
+    }
+
+    private int nothing(Verdict verdict) {
+        return verdict instanceof Verdict.Unknown unknown
+                ? nothing(Outcome.UNKNOWN, unknown.reason())
+                : nothing(
+                        Outcome.VALID,
+                        "all "
+                                + verdict.operationCount()
+                                + " operations are linearizable, so there is nothing to explain");
     }
 
     private int nothing(Outcome outcome, String words) {
@@ -417,7 +424,7 @@ public final class WhyCommand implements Callable<Integer> {
             Counterexample why,
             Failure.Context context,
             RunFiles files,
-            HistoryIndex history,
+            HistoryHeader header,
             String prefix)
             throws IOException {
         Path file = Path.of(prefix + ".jsonl");
@@ -425,7 +432,7 @@ public final class WhyCommand implements Callable<Integer> {
         if (folder != null) {
             Files.createDirectories(folder);
         }
-        HistoryWriter.write(file, new History(history.header(), why.events()));
+        HistoryWriter.write(file, new History(header, why.events()));
         StringBuilder words = new StringBuilder();
         words.append("# ").append(Path.of(prefix).getFileName()).append("\n\n");
         words.append(why.summary()).append("\n\n## Its events\n\n```\n");

@@ -9,8 +9,10 @@ import org.junit.jupiter.api.io.TempDir;
 import raft.checker.Budget;
 import raft.checker.Checker;
 import raft.checker.Verdict;
+import raft.checker.history.Reading;
 import raft.shell.command.ProgressLine;
 import raft.shell.history.HistoryCheck;
+import raft.shell.history.Meaning;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -259,7 +261,7 @@ final class CheckCommandTest {
         return new HistoryCheck(
                         file,
                         file.toString(),
-                        null,
+                        new Meaning(null, null, Reading.PLAIN),
                         Budget.DEFAULT,
                         warning -> {},
                         Checker.Progress.NONE)

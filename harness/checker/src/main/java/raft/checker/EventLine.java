@@ -23,10 +23,10 @@ public final class EventLine {
                         event.timeNanos() / 1e6,
                         event.process(),
                         event.type().name().toLowerCase(Locale.ROOT),
-                        event.f(),
+                        Value.shortened(event.f()),
                         event.key() instanceof Value.Nil ? "" : "key " + Value.shown(event.key()),
                         asksNothing ? "" : Value.shown(event.value()),
-                        event.node() == null ? "" : "  at " + event.node())
+                        event.node() == null ? "" : "  at " + Value.shortened(event.node()))
                 .stripTrailing();
     }
 }

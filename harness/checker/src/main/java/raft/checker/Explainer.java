@@ -1113,7 +1113,7 @@ final class Explainer {
         if (end.type() == HistoryEvent.Type.FAIL) {
             return name(where, operation) + " was refused";
         }
-        return call.value() instanceof Value.Nil
+        return Mistake.isAnswered(call, end)
                 ? "the "
                         + call.f()
                         + " by process "
@@ -1153,7 +1153,10 @@ final class Explainer {
         String what =
                 register && value instanceof Value.Seq(List<Value> pair) && pair.size() == 2
                         ? "from " + Value.shown(pair.get(0)) + " to " + Value.shown(pair.get(1))
-                        : ends < 0 && value instanceof Value.Nil ? "" : "of " + Value.shown(value);
+                        : value instanceof Value.Nil
+                                        && (ends < 0 || !Mistake.isAnswered(call, events.get(ends)))
+                                ? ""
+                                : "of " + Value.shown(value);
         return "the "
                 + call.f()
                 + (what.isEmpty() ? "" : " " + what)
@@ -1169,14 +1172,6 @@ final class Explainer {
         return apartBy(where.completions()[from], where.invocations()[to]);
     }
 
-    /**
-     * Returns whether the event's time was only derived from its index, because its file has no
-     * times.
-     */
-    private static boolean counted(HistoryEvent event) {
-        return event.timeNanos() == event.index() * 1_000_000;
-    }
-
     private String apartBy(int from, int to) {
         return apartBy(events.get(from), events.get(to));
     }
@@ -1184,7 +1179,7 @@ final class Explainer {
     /** Describes the time between two events. */
     static String apartBy(HistoryEvent first, HistoryEvent second) {
         long nanos = second.timeNanos() - first.timeNanos();
-        if (nanos == 0 || (counted(first) && counted(second))) {
+        if (nanos == 0 || (!first.hasTime() && !second.hasTime())) {
             long count = second.index() - first.index();
             return count == 1 ? "one event" : count + " events";
         }

@@ -233,7 +233,7 @@ final class Mistake {
     private String who(int culprit) {
         HistoryEvent end = end(culprit);
         String node = end.node() == null ? call(culprit).node() : end.node();
-        return node == null ? client(culprit) : node;
+        return node == null ? client(culprit) : Value.shortened(node);
     }
 
     private String client(int culprit) {
@@ -253,8 +253,7 @@ final class Mistake {
         if (end(culprit).type() == HistoryEvent.Type.FAIL) {
             return who(culprit) + " refused " + asked(culprit);
         }
-        boolean answered =
-                call.value() instanceof Value.Nil || !call.value().equals(answer(culprit));
+        boolean answered = isAnswered(call, end(culprit)) || !call.value().equals(answer(culprit));
         return answered
                 ? who(culprit) + " returned " + shortened(Value.shown(answer(culprit)))
                 : who(culprit) + " accepted " + asked(culprit);
@@ -264,6 +263,14 @@ final class Mistake {
         return text.length() <= VALUE_LENGTH
                 ? text
                 : "…" + text.substring(text.length() - VALUE_LENGTH);
+    }
+
+    /** Returns whether the result of an operation says more about it than its argument. */
+    static boolean isAnswered(HistoryEvent call, HistoryEvent end) {
+        boolean locks = call.f().equals("acquire") || call.f().equals("release");
+        return isRead(call)
+                || (call.value() instanceof Value.Nil
+                        && !(locks && end.value() instanceof Value.Nil));
     }
 
     static boolean isRead(HistoryEvent call) {

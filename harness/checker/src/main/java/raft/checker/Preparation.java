@@ -115,11 +115,27 @@ final class Preparation {
         if (!known.contains(event.f())) {
             requireKnown(event, model);
             known.add(event.f());
+        } else {
+            requireFit(event, model);
+        }
+    }
+
+    private static void requireFit(HistoryEvent event, Model model) {
+        String wanted = Models.misfit(model, event.f(), event.value());
+        if (wanted != null) {
+            throw new IllegalArgumentException(
+                    "event %d: in the model %s, the value of \"%s\" is %s, not %s; correct the history or choose another model"
+                            .formatted(
+                                    event.index(),
+                                    model.name(),
+                                    event.f(),
+                                    wanted,
+                                    Value.shown(event.value())));
         }
     }
 
     /**
-     * @throws IllegalArgumentException if the model does not know the event's operation
+     * @throws IllegalArgumentException if the model does not know the operation or its argument
      */
     static void requireKnown(HistoryEvent event, Model model) {
         if (!Models.knows(model, event.f())) {
@@ -129,10 +145,11 @@ final class Preparation {
                             + ": the model "
                             + model.name()
                             + " has no operation \""
-                            + event.f()
+                            + Value.shortened(event.f())
                             + "\"; it has "
                             + String.join(", ", Models.functions(model)));
         }
+        requireFit(event, model);
     }
 
     private void split(int[] partner) {

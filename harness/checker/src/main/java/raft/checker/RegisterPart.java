@@ -55,8 +55,13 @@ record RegisterPart(
             Part part, List<HistoryEvent> events, Model model, Meter.Gauge gauge) {
         int count = part.operationCount();
         var numbers = new ValueNumbers();
-        if (model.shape() == Model.Shape.TEXT) {
-            numbers.others.put(Value.of(""), 0);
+        // The initial value comes first, so that it gets the number 0.
+        Value initial = model.initial() instanceof Value value ? value : Value.NIL;
+        numbers.number(initial);
+        boolean text = model.shape() == Model.Shape.TEXT;
+        int empty = text ? numbers.number(Value.of("")) : 0;
+        if (text) {
+            numbers.others.put(Value.NIL, empty);
         }
         byte[] kinds = new byte[count];
         int[] first = new int[count];
@@ -75,9 +80,12 @@ record RegisterPart(
                     kinds[i] = WRITE;
                     first[i] = numbers.number(call.value());
                 }
-                case "delete" -> kinds[i] = WRITE;
+                case "delete" -> {
+                    kinds[i] = WRITE;
+                    first[i] = empty;
+                }
                 case "append" -> {
-                    return Texts.register(part, events, gauge);
+                    return empty == 0 ? Texts.register(part, events, gauge) : null;
                 }
                 default -> {
                     first[i] = numbers.number(element(call.value(), 0));
@@ -135,11 +143,7 @@ record RegisterPart(
     private static final class ValueNumbers {
         private final LongIntMap integers = new LongIntMap();
         private final Map<Value, Integer> others = new HashMap<>();
-        private int count = 1;
-
-        ValueNumbers() {
-            others.put(Value.NIL, 0);
-        }
+        private int count;
 
         int number(Value value) {
             if (value instanceof Value.Int(long integer)) {

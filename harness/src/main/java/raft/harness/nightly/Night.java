@@ -2,6 +2,8 @@ package raft.harness.nightly;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.ShellWords;
+
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -212,7 +214,7 @@ public final class Night {
         List<String> arguments = planned.arguments(options.rate());
         List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of("--store", folder.runs().toString(), "--output", "json"));
-        String repeat = "./raft " + String.join(" ", arguments);
+        String repeat = "./raft " + ShellWords.line(arguments);
         Path log = folder.log(planned.name(), planned.round());
         long begun = System.nanoTime();
         JsonNode printed = null;

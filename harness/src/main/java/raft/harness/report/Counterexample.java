@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  *     the run
  */
 public record Counterexample(String summary, List<HistoryEvent> events, long toNanos) {
-    private static final Pattern NUMBER = Pattern.compile("^\\s*(\\d+)\\s.*");
+    private static final Pattern NUMBER = Pattern.compile("^\\s*(\\d{1,18})\\s.*");
 
     public Counterexample {
         events = List.copyOf(events);
@@ -39,8 +39,8 @@ public record Counterexample(String summary, List<HistoryEvent> events, long toN
         BitSet numbers = new BitSet();
         for (JsonNode line : run.results().path("counterexample")) {
             Matcher matcher = NUMBER.matcher(line.asString(""));
-            if (matcher.matches() && Long.parseLong(matcher.group(1)) < history.size()) {
-                numbers.set(Integer.parseInt(matcher.group(1)));
+            if (matcher.matches()) {
+                add(numbers, history, Long.parseLong(matcher.group(1)));
             }
         }
         return of(explanation, numbers, history);
@@ -50,14 +50,17 @@ public record Counterexample(String summary, List<HistoryEvent> events, long toN
     public static Counterexample of(Verdict.Explanation explanation, HistoryIndex history) {
         BitSet numbers = new BitSet();
         for (HistoryEvent event : explanation.events()) {
-            // In an excerpt of a history, an event's index differs from its position. So search for
-            // the event.
-            IntStream.range(history.firstAt(event.timeNanos()), history.size())
-                    .filter(number -> history.event(number).index() == event.index())
-                    .findFirst()
-                    .ifPresent(numbers::set);
+            add(numbers, history, event.index());
         }
         return of(explanation.summary(), numbers, history);
+    }
+
+    /** In an excerpt or another tool's history, an event's index differs from its position. */
+    private static void add(BitSet numbers, HistoryIndex history, long index) {
+        int position = history.positionOf(index);
+        if (position >= 0) {
+            numbers.set(position);
+        }
     }
 
     private static Counterexample of(String summary, BitSet numbers, HistoryIndex history) {

@@ -95,7 +95,7 @@ public final class Exports {
         json.writeObjectPropertyStart("args");
         json.writeNumberProperty("index", asked.index());
         json.writeStringProperty("outcome", outcome);
-        json.writeStringProperty("key", HistoryIndex.plain(asked.key()));
+        json.writeStringProperty("key", Value.plain(asked.key()));
         json.writeStringProperty("value", (ended == null ? asked : ended).value().toString());
         if (asked.node() != null) {
             json.writeStringProperty("node", asked.node());
@@ -154,7 +154,7 @@ public final class Exports {
     static String words(HistoryEvent asked, @org.jspecify.annotations.Nullable HistoryEvent ended) {
         StringBuilder words = new StringBuilder(asked.f());
         if (!(asked.key() instanceof Value.Nil)) {
-            words.append(' ').append(HistoryIndex.plain(asked.key()));
+            words.append(' ').append(Value.plain(asked.key()));
         }
         if (!(asked.value() instanceof Value.Nil)) {
             words.append(' ').append(asked.value());

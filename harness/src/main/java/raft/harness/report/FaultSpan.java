@@ -93,7 +93,7 @@ public record FaultSpan(
                             name, event.f(), "asked", at, -1, -1, at, words, false, List.of()));
             return;
         }
-        String name = HistoryIndex.plain(event.key());
+        String name = Value.plain(event.key());
         FaultSpan old = spans.get(name);
         if (inject && event.type() == Type.INVOKE) {
             spans.put(
@@ -152,9 +152,9 @@ public record FaultSpan(
     private static List<String> words(Value value) {
         List<String> words = new ArrayList<>();
         if (value instanceof Value.Seq(List<Value> values)) {
-            values.forEach(word -> words.add(HistoryIndex.plain(word)));
+            values.forEach(word -> words.add(Value.plain(word)));
         } else if (!(value instanceof Value.Nil)) {
-            words.add(HistoryIndex.plain(value));
+            words.add(Value.plain(value));
         }
         return words;
     }

@@ -8,6 +8,7 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
 import raft.harness.files.FileTools;
+import raft.harness.files.ShellWords;
 
 import tools.jackson.databind.JsonNode;
 
@@ -387,7 +388,7 @@ public final class ReportPage {
                     event.f()
                             + (event.key() instanceof Value.Nil
                                     ? ""
-                                    : " " + HistoryIndex.plain(event.key())));
+                                    : " " + Value.plain(event.key())));
             cell(
                     out,
                     event.value() instanceof Value.Nil
@@ -616,13 +617,16 @@ public final class ReportPage {
         out.append(violated ? "Explain it in a terminal" : "Look closer in a terminal");
         out.append("</h3>");
         String folder = run.results().path("run").asString(run.folder().toString());
-        command(out, (violated ? "./raft why " : "./raft history show --stats ") + folder);
+        command(
+                out,
+                (violated ? "./raft why " : "./raft history show --stats ")
+                        + ShellWords.quoted(folder));
         return out.toString();
     }
 
     /** Makes a command use the run's plan.json instead of the plan that the user gave, if any. */
     private String withOwnPlan(String command) {
-        String given = " --plan " + ShortPath.quoted(text(run.test(), "planFile"));
+        String given = " --plan " + ShellWords.quoted(text(run.test(), "planFile"));
         String own = " --plan " + ShortPath.argument(run.folder().resolve("plan.json"));
         // The words after "--" belong to the program under test.
         String[] parts = command.split("(?= -- )", 2);

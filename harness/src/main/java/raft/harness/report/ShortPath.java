@@ -1,5 +1,7 @@
 package raft.harness.report;
 
+import raft.harness.files.ShellWords;
+
 import java.nio.file.Path;
 
 /**
@@ -18,11 +20,6 @@ public final class ShortPath {
 
     /** Returns the path, quoted for a shell command if necessary. */
     public static String argument(Path path) {
-        return quoted(of(path));
-    }
-
-    /** Quotes a word for a shell command, if necessary. */
-    public static String quoted(String word) {
-        return word.matches("[\\w./:=,@%+~-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        return ShellWords.quoted(of(path));
     }
 }

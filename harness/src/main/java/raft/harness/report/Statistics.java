@@ -66,7 +66,9 @@ public record Statistics(
         private final long[] errors;
         private final List<Gap> gaps = new ArrayList<>();
         private final java.util.BitSet keys = new java.util.BitSet();
-        private final java.util.HashSet<Long> processes = new java.util.HashSet<>();
+        // A history of Porcupine has one process per operation, too many for a HashSet.
+        private final java.util.BitSet lowProcesses = new java.util.BitSet();
+        private final java.util.HashSet<Long> highProcesses = new java.util.HashSet<>();
         private long operations;
         private long overlapped;
         private long open;
@@ -99,7 +101,7 @@ public record Statistics(
                     operations == 0 ? 0 : (double) overlapped / operations,
                     List.copyOf(gaps.subList(0, Math.min(GAPS_MAX, gaps.size()))),
                     keys.cardinality(),
-                    processes.size());
+                    (long) lowProcesses.cardinality() + highProcesses.size());
         }
 
         private void event(int i) {
@@ -114,7 +116,12 @@ public record Statistics(
                 overlapped += open > 0 ? 1 : 0;
                 open++;
                 keys.set(history.key(i));
-                processes.add(history.process(i));
+                long process = history.process(i);
+                if (process < history.size()) {
+                    lowProcesses.set((int) process);
+                } else {
+                    highProcesses.add(process);
+                }
                 return;
             }
             open--;

@@ -172,7 +172,7 @@ public final class TextTimeline {
     static String brief(HistoryEvent asked, @org.jspecify.annotations.Nullable HistoryEvent ended) {
         HistoryEvent learnt = ended != null && ended.type() == Type.OK ? ended : null;
         Value value = (learnt == null ? asked : learnt).value();
-        String key = asked.key() instanceof Value.Nil ? "" : HistoryIndex.plain(asked.key()) + "=";
+        String key = asked.key() instanceof Value.Nil ? "" : Value.plain(asked.key()) + "=";
         return asked.f().charAt(0)
                 + " "
                 + key

@@ -5,15 +5,15 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
+import raft.harness.files.UserJson;
 import raft.harness.judge.RunRecord;
 
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,16 +57,23 @@ public final class PlanFile {
      * @throws IOException with one sentence that names the file and the problem
      */
     public static FaultPlan read(Path file, List<String> nodes) throws IOException {
-        Document document;
-        try {
-            document = JSON.readValue(Files.readAllBytes(file), Document.class);
-        } catch (JacksonException e) {
-            throw new IOException(file + " is not a fault plan: " + e.getOriginalMessage(), e);
+        UserJson json = UserJson.read(file, "a fault plan");
+        if (json.tree().path("schema").asInt(0) <= SCHEMA) {
+            json.requireKnownFields(json.tree(), Document.class, "the plan");
+            int number = 0;
+            for (JsonNode fault : json.tree().path("faults")) {
+                json.requireKnownFields(fault, PlannedFault.Line.class, "fault " + ++number);
+                if (!fault.path("kind").isString()) {
+                    throw new IOException(
+                            file
+                                    + ": fault "
+                                    + number
+                                    + " needs a \"kind\"; './raft help faults' lists them");
+                }
+            }
         }
-        if (document == null
-                || document.schema < 1
-                || document.schema > SCHEMA
-                || document.faults == null) {
+        Document document = json.as(Document.class, JSON);
+        if (document.schema < 1 || document.schema > SCHEMA || document.faults == null) {
             throw new IOException(
                     file
                             + " is not a fault plan of schema 1 to "

@@ -1,7 +1,9 @@
 package raft.harness.run;
 
+import raft.harness.files.UserJson;
+import raft.harness.files.UserText;
+
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.ByteArrayOutputStream;
@@ -9,6 +11,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,8 +38,7 @@ import java.util.stream.Stream;
  */
 public record PlantedBug(String id, String title, String file, String find, String replace) {
     private static final String FILE_ENDING = ".json";
-    private static final String NEEDS =
-            "the planted bug %s needs the fields id, title, file, find and replace";
+    private static final String NEEDS = "needs the fields id, title, file, find and replace";
 
     /**
      * Returns a built-in planted bug, or reads one of the user's own.
@@ -45,34 +47,24 @@ public record PlantedBug(String id, String title, String file, String find, Stri
      * @throws IllegalArgumentException if the bug does not exist or the file does not describe one
      */
     public static PlantedBug named(String id) {
-        return id.endsWith(FILE_ENDING) ? read(Path.of(id)) : ours(id);
+        return UserText.hasExtension(id, FILE_ENDING) ? read(Path.of(id)) : ours(id);
     }
 
     private static PlantedBug read(Path path) {
         PlantedBug bug;
         try {
-            bug = JsonMapper.shared().readValue(Files.readAllBytes(path), PlantedBug.class);
-        } catch (IOException e) {
+            bug =
+                    UserJson.read(path, "a planted bug, which " + NEEDS)
+                            .as(PlantedBug.class, JsonMapper.shared());
+        } catch (FileSystemException e) {
             throw new IllegalArgumentException(
                     "the planted bug " + path + " is not a readable file", e);
-        } catch (MismatchedInputException e) {
-            // For example, the file contains an array of bugs, or a number instead of a text.
-            throw new IllegalArgumentException(
-                    NEEDS.formatted(path) + " as strings in one JSON object", e);
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException(
-                    "the planted bug "
-                            + path
-                            + " is not JSON: line "
-                            + e.getLocation().getLineNr()
-                            + ", column "
-                            + e.getLocation().getColumnNr(),
-                    e);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
-        if (bug == null
-                || Stream.of(bug.id, bug.title, bug.file, bug.find, bug.replace)
-                        .anyMatch(Objects::isNull)) {
-            throw new IllegalArgumentException(NEEDS.formatted(path));
+        if (Stream.of(bug.id, bug.title, bug.file, bug.find, bug.replace)
+                .anyMatch(Objects::isNull)) {
+            throw new IllegalArgumentException("the planted bug " + path + " " + NEEDS);
         }
         if (!bug.id.matches("[A-Za-z0-9][A-Za-z0-9_-]*")
                 || bug.file.contains("..")

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.Value;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
+import raft.harness.files.UserJson;
 import raft.kv.KeyValueStore;
 
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
@@ -84,7 +84,8 @@ public final class ScenarioFile {
      */
     public static Scenario read(Path file) throws IOException {
         try {
-            JsonNode tree = completed(JSON.readTree(Files.readAllBytes(file)));
+            UserJson json = UserJson.read(file, "a scenario");
+            JsonNode tree = completed(json.tree());
             if (tree instanceof ObjectNode older) {
                 older.putIfAbsent(
                         "operationTimeoutNanos",
@@ -97,7 +98,7 @@ public final class ScenarioFile {
                                 + SCHEMA
                                 + "; replay it with the version of the lab that wrote it");
             }
-            Document document = JSON.treeToValue(tree, Document.class);
+            Document document = json.as(Document.class, JSON);
             List<Step> script = document.script;
             List<String> members = Scenario.members(document.options);
             return new Scenario(
@@ -112,12 +113,6 @@ public final class ScenarioFile {
                     script == null ? null : script.stream().map(ScenarioFile::step).toList());
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist", e);
-        } catch (JacksonException e) {
-            String why =
-                    e.getCause() instanceof IllegalArgumentException invalid
-                            ? invalid.getMessage()
-                            : e.getOriginalMessage();
-            throw new IOException(file + " is not a scenario: " + why, e);
         } catch (IllegalArgumentException | NullPointerException e) {
             throw new IOException(file + " is not a scenario: " + e.getMessage(), e);
         }

@@ -110,18 +110,18 @@ final class PlantedBugTest {
         Files.writeString(file, "{\"id\": \"mine\"");
         assertThatThrownBy(() -> PlantedBug.named(file.toString()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageMatching(".*mine.json is not JSON: line 1, column \\d+");
+                .hasMessageMatching(".*mine.json is not JSON: line 1, column \\d+: .+");
         for (String other : new String[] {"[]", "[{\"id\": \"mine\"}]", "7", "\"C1\""}) {
             Files.writeString(file, other);
             assertThatThrownBy(() -> PlantedBug.named(file.toString()))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageEndingWith(
-                            "needs the fields id, title, file, find and replace as strings in one"
+                            "needs the fields id, title, file, find and replace: it must be one"
                                     + " JSON object");
         }
         Files.writeString(file, "null");
         assertThatThrownBy(() -> PlantedBug.named(file.toString()))
-                .hasMessageEndingWith("needs the fields id, title, file, find and replace");
+                .hasMessageContaining("needs the fields id, title, file, find and replace");
         Files.writeString(file, "{\"id\": \"mine\"}");
         assertThatThrownBy(() -> PlantedBug.named(file.toString()))
                 .isInstanceOf(IllegalArgumentException.class)

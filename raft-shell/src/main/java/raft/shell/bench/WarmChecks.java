@@ -15,7 +15,7 @@ import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryFormat;
 import raft.checker.model.Models;
-import raft.shell.history.CheckCommand;
+import raft.shell.history.HistoryFiles;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,9 +46,7 @@ public class WarmChecks {
      * one.
      */
     static List<Path> files(Path folder) throws IOException {
-        return CheckCommand.histories(folder).stream()
-                .filter(path -> path.toFile().length() > 0)
-                .toList();
+        return HistoryFiles.in(folder).stream().filter(path -> path.toFile().length() > 0).toList();
     }
 
     @Setup

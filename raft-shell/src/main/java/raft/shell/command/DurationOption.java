@@ -8,26 +8,37 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads "500ms", "60s", "1.5m", "8h" or a bare number of seconds. */
+/** Reads "500ms", "60s", "1.5m", "8h", a sum such as "1m30s", or a bare number of seconds. */
 public final class DurationOption implements ITypeConverter<Duration> {
-    private static final Pattern FORM =
-            Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)(ms|s|m|min|h|)");
+    private static final String NUMBER = "\\d{1,9}(?:\\.\\d{1,9})?";
+    private static final Pattern PART = Pattern.compile("\\G(" + NUMBER + ") ?(ms|s|min|m|h) ?");
 
     @Override
     public Duration convert(String text) {
-        Matcher matcher = FORM.matcher(text);
-        if (!matcher.matches()) {
-            throw new TypeConversionException(
-                    "'" + text + "' is not a duration; write 500ms, 60s, 5m or 8h");
+        String withUnit = text.matches(NUMBER) ? text + "s" : text;
+        Matcher part = PART.matcher(withUnit);
+        double nanos = 0;
+        double previousUnit = Double.MAX_VALUE;
+        int end = 0;
+        while (part.find() && unitNanos(part.group(2)) < previousUnit) {
+            previousUnit = unitNanos(part.group(2));
+            nanos += Double.parseDouble(part.group(1)) * previousUnit;
+            end = part.end();
         }
-        double unitNanos =
-                switch (matcher.group(2)) {
-                    case "ms" -> 1e6;
-                    case "m", "min" -> 60e9;
-                    case "h" -> 3600e9;
-                    default -> 1e9;
-                };
-        return Duration.ofNanos(Math.round(Double.parseDouble(matcher.group(1)) * unitNanos));
+        if (end == 0 || end < withUnit.length()) {
+            throw new TypeConversionException(
+                    "'" + text + "' is not a duration; write 500ms, 60s, 1m30s or 8h");
+        }
+        return Duration.ofNanos(Math.round(nanos));
+    }
+
+    private static double unitNanos(String unit) {
+        return switch (unit) {
+            case "ms" -> 1e6;
+            case "m", "min" -> 60e9;
+            case "h" -> 3600e9;
+            default -> 1e9;
+        };
     }
 
     /** Writes a duration so that {@link #convert} reads it back to the nanosecond. */

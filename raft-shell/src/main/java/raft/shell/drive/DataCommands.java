@@ -11,7 +11,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.report.ShortPath;
+import raft.harness.files.ShellWords;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Verb;
@@ -125,7 +125,7 @@ public final class DataCommands {
                 words.add("--");
             }
             words.addAll(parameters);
-            return String.join(" ", words.stream().map(ShortPath::quoted).toList());
+            return ShellWords.line(words);
         }
 
         private static long now(LiveCluster up) throws InterruptedException {

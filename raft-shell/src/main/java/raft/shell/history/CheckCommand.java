@@ -3,6 +3,7 @@ package raft.shell.history;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -45,9 +46,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * {@code ./raft check}: checks recorded histories.
@@ -63,14 +62,12 @@ import java.util.stream.Stream;
                 "Check recorded histories for linearizability. Default: the latest run; inside the"
                         + " shell, its running cluster.",
         footer = {
-            "Reads JSON Lines, Jepsen's EDN and logs, and Porcupine's JSON, also gzipped.",
+            "Reads JSON Lines and the files of Jepsen, Porcupine and etcd's tests, also gzipped.",
             "Examples:",
             "  ./raft check --model cas-register *.edn",
             "  ./raft check --model my.pkg.MyModel --model-path my-models.jar history.jsonl"
         })
 public final class CheckCommand implements Callable<Integer>, InSession {
-    private static final Pattern HISTORY = Pattern.compile(".*\\.(log|txt|edn|json|jsonl)(\\.gz)?");
-
     private @Nullable Session session;
 
     @Spec
@@ -97,6 +94,8 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             paramLabel = "JAR",
             description = "jar or folder with your own model class")
     private @Nullable String modelPath;
+
+    @Mixin private MeaningOptions meaningOptions = new MeaningOptions();
 
     @Option(
             names = "--timeout",
@@ -135,11 +134,24 @@ public final class CheckCommand implements Callable<Integer>, InSession {
     @Override
     public Integer call() {
         List<Path> histories = new ArrayList<>();
+        List<Path> skipped = new ArrayList<>();
         if (names.isEmpty()) {
             histories.add(latest());
         }
         for (String name : names) {
-            histories.addAll(histories(found(name)));
+            histories.addAll(HistoryFiles.in(found(name), skipped::add));
+        }
+        if (!skipped.isEmpty()) {
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "raft: skipped %s whose name is not that of a history (%s%s); to check such a file, name it"
+                                    .formatted(
+                                            skipped.size() == 1
+                                                    ? "1 file"
+                                                    : skipped.size() + " files",
+                                            skipped.size() == 1 ? "" : "first: ",
+                                            skipped.getFirst()));
         }
         if (timeout.isZero()) {
             throw usage("--timeout must be more than 0");
@@ -153,11 +165,12 @@ public final class CheckCommand implements Callable<Integer>, InSession {
                 throw usage(String.valueOf(e.getMessage()));
             }
         }
+        Meaning meaning = meaningOptions.meaning(model);
         PrintWriter out = spec.commandLine().getOut();
         int status = ExitStatus.VALID;
         Map<Integer, Integer> counts = new HashMap<>();
         for (Path one : histories) {
-            int its = checkOne(one, model, budget, out);
+            int its = checkOne(one, meaning, budget, out);
             counts.merge(its, 1, Integer::sum);
             status = ExitStatus.worse(status, its);
             out.flush();
@@ -177,7 +190,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             return up.historyFile();
         }
         try {
-            return histories(runs().find("latest")).getFirst();
+            return HistoryFiles.in(runs().find("latest")).getFirst();
         } catch (IOException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
@@ -221,55 +234,26 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         return new ParameterException(spec.commandLine(), problem);
     }
 
-    private int checkOne(Path given, @Nullable Model model, Budget budget, PrintWriter out) {
+    private int checkOne(Path given, Meaning meaning, Budget budget, PrintWriter out) {
         if (given.toString().equals("-")) {
-            return checkStandardInput(model, budget, out);
+            return checkStandardInput(meaning, budget, out);
         }
         if (Files.isDirectory(given)) {
             PrintWriter err = spec.commandLine().getErr();
             return failed(out, err, given, "this folder contains no history", ExitStatus.USAGE);
         }
-        return checkFile(given, given, model, budget, out);
-    }
-
-    /**
-     * Returns the history files at a path. A run's folder has one; any other folder is searched
-     * recursively. Returns the path itself if it is a file or contains no history.
-     */
-    public static List<Path> histories(Path given) {
-        if (!Files.isDirectory(given)) {
-            return List.of(given);
-        }
-        for (String name : List.of("history.jsonl", "history.edn")) {
-            if (Files.exists(given.resolve(name))) {
-                return List.of(given.resolve(name));
-            }
-        }
-        List<Path> found = new ArrayList<>();
-        try (Stream<Path> inside = Files.list(given)) {
-            for (Path one : inside.sorted().toList()) {
-                if (Files.isDirectory(one) && !Files.isSymbolicLink(one)) {
-                    found.addAll(histories(one));
-                } else if (HISTORY.matcher(one.toString()).matches()) {
-                    found.add(one);
-                }
-            }
-        } catch (IOException e) {
-            return List.of(given);
-        }
-        found.removeIf(Files::isDirectory);
-        return found.isEmpty() ? List.of(given) : found;
+        return checkFile(given, given, meaning, budget, out);
     }
 
     /** Copies standard input to a file, because a long history is read more than once. */
-    private int checkStandardInput(@Nullable Model model, Budget budget, PrintWriter out) {
+    private int checkStandardInput(Meaning meaning, Budget budget, PrintWriter out) {
         Path name = Path.of("-");
         PrintWriter err = spec.commandLine().getErr();
         try {
             Path kept = Files.createTempFile("raft-check-", ".history");
             try {
                 Files.copy(System.in, kept, StandardCopyOption.REPLACE_EXISTING);
-                return checkFile(kept, name, model, budget, out);
+                return checkFile(kept, name, meaning, budget, out);
             } finally {
                 Files.deleteIfExists(kept);
             }
@@ -282,21 +266,24 @@ public final class CheckCommand implements Callable<Integer>, InSession {
      * @param file the file to read
      * @param shown its name in messages
      */
-    private int checkFile(
-            Path file, Path shown, @Nullable Model model, Budget budget, PrintWriter out) {
+    private int checkFile(Path file, Path shown, Meaning meaning, Budget budget, PrintWriter out) {
         PrintWriter err = spec.commandLine().getErr();
+        List<String> warnings = new ArrayList<>();
         try (var progress = ProgressLine.onStandardError(err, shown.toString())) {
             var check =
-                    new HistoryCheck(
+                    new Interpretation(
                             file,
                             shown.toString(),
-                            model,
+                            meaning,
                             budget,
-                            warning -> err.println("raft: " + warning),
+                            warning -> {
+                                err.println("raft: " + warning);
+                                warnings.add(warning);
+                            },
                             progress);
             HistoryCheck.Result result = check.run(showOrder);
             progress.clear();
-            print(out, shown, result);
+            print(out, shown, result, warnings);
             return switch (result.verdict()) {
                 case Verdict.Valid ignored -> ExitStatus.VALID;
                 case Verdict.Violation ignored -> ExitStatus.VIOLATION;
@@ -326,9 +313,10 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         return status;
     }
 
-    private void print(PrintWriter out, Path file, HistoryCheck.Result result) {
+    private void print(
+            PrintWriter out, Path file, HistoryCheck.Result result, List<String> warnings) {
         if (output == OutputForm.JSON) {
-            out.println(new JsonMapper().writeValueAsString(object(file, result)));
+            out.println(new JsonMapper().writeValueAsString(object(file, result, warnings)));
             return;
         }
         String head =
@@ -362,7 +350,8 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         }
     }
 
-    private static Map<String, Object> object(Path file, HistoryCheck.Result result) {
+    private static Map<String, Object> object(
+            Path file, HistoryCheck.Result result, List<String> warnings) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("file", file.toString());
         object.put("model", result.model());
@@ -386,6 +375,9 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         }
         if (!result.order().isEmpty()) {
             object.put("linearization", lines(result.order()));
+        }
+        if (!warnings.isEmpty()) {
+            object.put("warnings", warnings);
         }
         return object;
     }

@@ -7,7 +7,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import raft.checker.Budget;
+import raft.checker.Checker;
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.Reading;
+import raft.checker.model.Models;
 import raft.harness.report.NodeLogLines;
 import raft.harness.report.RunFiles;
 import raft.harness.report.RunList;
@@ -16,6 +20,7 @@ import raft.shell.command.InSession;
 import raft.shell.command.OutputForm;
 import raft.shell.live.LiveCluster;
 import raft.shell.live.Session;
+import raft.shell.live.UsageException;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,8 +28,11 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** Shared by all commands on recorded runs: finds a run by name and prints the command's output. */
 public final class Histories implements InSession {
@@ -47,6 +55,7 @@ public final class Histories implements InSession {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
+    private final Set<String> warned = new HashSet<>();
     private @Nullable Session session;
 
     @Override
@@ -156,10 +165,15 @@ public final class Histories implements InSession {
      * @throws ParameterException if it cannot be read at all
      */
     public HistoryIndex open(String word) {
+        return open(word, Reading.PLAIN);
+    }
+
+    /** As {@link #open(String)}; {@code reading} applies to the formats of other tools. */
+    public HistoryIndex open(String word, Reading reading) {
         Path file = file(find(word));
         try {
-            HistoryIndex history = HistoryIndex.open(file);
-            history.warnings().forEach(warning -> err().println("raft: " + file + ": " + warning));
+            HistoryIndex history = HistoryIndex.open(file, reading);
+            history.warnings().forEach(warning -> warn(file, warning));
             return history;
         } catch (NoSuchFileException e) {
             Path folder = file.toAbsolutePath().getParent();
@@ -168,9 +182,40 @@ public final class Histories implements InSession {
                             + " does not exist: "
                             + (folder == null ? "" : RunFiles.whyNoHistory(folder)));
         } catch (IOException e) {
-            String message = String.valueOf(e.getMessage());
-            throw usage(message.startsWith(file + ":") ? message : file + ": " + message);
+            throw usage(named(file, String.valueOf(e.getMessage())));
         }
+    }
+
+    /**
+     * Checks a history file, and prints warnings about what was left out.
+     *
+     * @param model null for the model that the file names or suggests
+     * @throws UsageException if it cannot be read, or is ambiguous
+     */
+    public HistoryCheck.Result check(
+            Path file, MeaningOptions options, @Nullable String model, Duration timeout) {
+        try {
+            return new Interpretation(
+                            file,
+                            file.toString(),
+                            options.meaning(model == null ? null : Models.named(model)),
+                            new Budget(timeout, Runtime.getRuntime().maxMemory() / 2),
+                            warning -> warn(file, warning),
+                            Checker.Progress.NONE)
+                    .run(false);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new UsageException(named(file, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private void warn(Path file, String warning) {
+        if (warned.add(named(file, warning))) {
+            err().println("raft: " + named(file, warning));
+        }
+    }
+
+    private static String named(Path file, String message) {
+        return message.startsWith(file + ":") ? message : file + ": " + message;
     }
 
     /** Says why the file that {@code --file} names could not be written. */

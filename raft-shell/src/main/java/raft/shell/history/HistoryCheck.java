@@ -7,11 +7,13 @@ import raft.checker.Checker;
 import raft.checker.StreamChecker;
 import raft.checker.Verdict;
 import raft.checker.history.EventSink;
+import raft.checker.history.Guess;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryFile;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryHeader;
+import raft.checker.history.Value;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 
@@ -22,9 +24,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Reads and checks one history file. The time budget covers both steps. */
+/**
+ * Reads and checks one history file with one meaning. The time budget covers both steps. Commands
+ * use {@link Interpretation}, which also tries the file's other meanings.
+ */
 public final class HistoryCheck {
     /** Each byte of the uncompressed file takes roughly this many bytes of heap once parsed. */
     private static final int HEAP_PER_BYTE = 5;
@@ -41,12 +48,16 @@ public final class HistoryCheck {
 
     private final Path file;
     private final String name;
-    private final @Nullable Model given;
+    private final Meaning asked;
     private final Budget budget;
     private final Consumer<String> warnings;
     private final Checker.Progress progress;
     private final long startNanos = System.nanoTime();
     private boolean tooLarge;
+    private Meaning meant;
+    private long seed;
+    private @Nullable Guess guess;
+    private @Nullable History held;
 
     /** Stops the parser if the time is up or the history does not fit into memory. */
     private static final class Stopped extends RuntimeException {
@@ -63,8 +74,31 @@ public final class HistoryCheck {
      * @param model name of the model, or "" if reading stopped before the model was known
      * @param seconds real time for reading and checking
      * @param order a linearization of the operations, if one was requested and the history is valid
+     * @param meaning the meaning that was asked for, with the model and initial value that were
+     *     used
+     * @param seed the seed in the history's header; 0 if there is none
      */
-    public record Result(Verdict verdict, String model, double seconds, List<HistoryEvent> order) {}
+    public record Result(
+            Verdict verdict,
+            String model,
+            double seconds,
+            List<HistoryEvent> order,
+            Meaning meaning,
+            long seed) {
+        /**
+         * Returns a header for a copy of the history that gets the same verdict without options.
+         */
+        public HistoryHeader applied(HistoryHeader read) {
+            return new HistoryHeader(
+                    HistoryHeader.SCHEMA,
+                    read.run(),
+                    read.workload(),
+                    model,
+                    read.nodes(),
+                    read.seed(),
+                    meaning.initial());
+        }
+    }
 
     /**
      * @param name name of the file in messages
@@ -72,13 +106,14 @@ public final class HistoryCheck {
     public HistoryCheck(
             Path file,
             String name,
-            @Nullable Model given,
+            Meaning asked,
             Budget budget,
             Consumer<String> warnings,
             Checker.Progress progress) {
         this.file = file;
         this.name = name;
-        this.given = given;
+        this.asked = asked;
+        meant = asked;
         this.budget = budget;
         this.warnings = warnings;
         this.progress = progress;
@@ -92,15 +127,28 @@ public final class HistoryCheck {
      */
     public Result run(boolean linearization) throws IOException {
         Result result = judged(linearization);
-        return new Result(
-                unknownIfEmpty(result.verdict()), result.model(), result.seconds(), result.order());
+        return result.verdict() instanceof Verdict.Valid(long count) && count == 0
+                ? result(
+                        new Verdict.Unknown(0, "the history contains no operation of a client"),
+                        List.of())
+                : result;
     }
 
-    /** Returns the verdict to report. A history without operations proves nothing. */
-    static Verdict unknownIfEmpty(Verdict verdict) {
-        return verdict instanceof Verdict.Valid(long count) && count == 0
-                ? new Verdict.Unknown(0, "the history contains no operation of a client")
-                : verdict;
+    /** Returns what the reader guessed. Null if the file has a header or could not be read. */
+    @Nullable Guess guess() {
+        return guess;
+    }
+
+    /** Passes the history that {@link #run} checked to {@code sink} once more. */
+    void feed(EventSink sink, LongConsumer watch) throws IOException {
+        if (held != null) {
+            sink.header(held.header());
+            held.events().forEach(sink::event);
+            return;
+        }
+        try (var source = new HistoryFile(file, HistoryFormat.detect(file), asked.reading())) {
+            source.stream(sink, watch);
+        }
     }
 
     private Result judged(boolean linearization) throws IOException {
@@ -110,14 +158,14 @@ public final class HistoryCheck {
         if (linearization) {
             return inMemory(format, fits, true);
         }
-        long meant = Math.min(fits, budget.memoryBytes() * EVENTS_PER_SEARCH_BYTE);
-        Result whole = inMemory(format, meant, false);
+        long wanted = Math.min(fits, budget.memoryBytes() * EVENTS_PER_SEARCH_BYTE);
+        Result whole = inMemory(format, wanted, false);
         if (!tooLarge) {
             return whole;
         }
-        warnings.accept(name + " does not fit into memory; checking it in parts");
+        warnings.accept(name + ": the history does not fit into memory; checking it in parts");
         Result streamed = streamed();
-        if (!(streamed.verdict() instanceof Verdict.Unknown) || meant == fits || timeIsUp()) {
+        if (!(streamed.verdict() instanceof Verdict.Unknown) || wanted == fits || timeIsUp()) {
             return streamed;
         }
         Result again = inMemory(format, fits, false);
@@ -133,32 +181,33 @@ public final class HistoryCheck {
             throws IOException {
         History history;
         tooLarge = false;
-        try {
-            history =
-                    HistoryFormat.read(
-                            file, format, warnings, unpacked -> watch(unpacked, mostBytes));
+        try (var source = new HistoryFile(file, format, asked.reading())) {
+            history = source.read(warnings, unpacked -> watch(unpacked, mostBytes));
+            guess = source.guess();
         } catch (Stopped e) {
             return unread(String.valueOf(e.getMessage()));
         } catch (OutOfMemoryError e) {
             tooLarge = true;
             return unread(TOO_LARGE);
         }
-        Model model = narrowest(model(history.header()), history);
+        held = history;
+        Model model = model(history.header(), named -> narrowest(named, history));
         Budget rest = new Budget(left(), budget.memoryBytes());
         if (linearization) {
             Checker.Linearization found = Checker.linearize(history, model, rest);
-            return new Result(found.verdict(), model.name(), seconds(), found.order());
+            return result(found.verdict(), found.order());
         }
-        Verdict verdict = Checker.check(history, model, rest, progress);
-        return new Result(verdict, model.name(), seconds(), List.of());
+        return result(Checker.check(history, model, rest, progress), List.of());
     }
 
     private Result unread(String why) {
+        return result(new Verdict.Unknown(0, why), List.of());
+    }
+
+    private Result result(Verdict verdict, List<HistoryEvent> order) {
+        Model model = meant.model();
         return new Result(
-                new Verdict.Unknown(0, why),
-                given == null ? "" : given.name(),
-                seconds(),
-                List.of());
+                verdict, model == null ? "" : model.name(), seconds(), order, meant, seed);
     }
 
     private void watch(long unpackedBytes, long mostBytes) {
@@ -189,16 +238,36 @@ public final class HistoryCheck {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    private Model model(HistoryHeader header) {
-        if (given != null) {
-            return given;
+    /**
+     * Chooses the model and its initial value.
+     *
+     * @param faster may replace the model by an equivalent one
+     */
+    private Model model(HistoryHeader header, UnaryOperator<Model> faster) {
+        Model model = faster.apply(asked.model() == null ? named(header) : asked.model());
+        Value initial = asked.initial() == null ? header.initial() : asked.initial();
+        meant = new Meaning(model, initial, asked.reading());
+        seed = header.seed();
+        return Models.startingWith(model, initial);
+    }
+
+    private Model named(HistoryHeader header) {
+        Model model = header.model().isEmpty() ? null : Models.named(header.model());
+        List<String> functions = guess == null ? List.of() : guess.functions();
+        if (guess != null && functions.isEmpty()) {
+            // Any model will do for a history without operations.
+            return Models.CAS_REGISTER;
         }
-        if (header.model().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "the history does not name its model; choose one with --model: "
-                            + String.join(", ", Models.names()));
+        if (model != null && Models.functions(model).containsAll(functions)) {
+            return model;
         }
-        return Models.named(header.model());
+        throw new IllegalArgumentException(
+                guess == null
+                        ? "the history does not name its model; choose one with --model: "
+                                + String.join(", ", Models.names())
+                        : "no built-in model has the operations "
+                                + Value.shortened(String.join(", ", functions))
+                                + "; name your own class with --model and --model-path");
     }
 
     /**
@@ -220,20 +289,21 @@ public final class HistoryCheck {
 
     /** Checks the history in parts, without holding all of it in memory. */
     public Result streamed() throws IOException {
-        boolean[] warned = {false};
-        try (var source = new HistoryFile(file, HistoryFormat.detect(file))) {
+        try (var source = new HistoryFile(file, HistoryFormat.detect(file), asked.reading())) {
             StreamChecker.Result result =
                     StreamChecker.check(
-                            (sink, watch) -> source.stream(onceWarned(sink, warned), watch),
-                            this::model,
+                            (sink, watch) -> source.stream(warned(sink), watch),
+                            header -> {
+                                guess = source.guess();
+                                return model(header, UnaryOperator.identity());
+                            },
                             new Budget(left(), budget.memoryBytes()),
                             progress);
-            return new Result(result.verdict(), result.model(), seconds(), List.of());
+            return result(result.verdict(), List.of());
         }
     }
 
-    /** Passes on only the first warning. Otherwise each pass over the file would repeat it. */
-    private EventSink onceWarned(EventSink sink, boolean[] warned) {
+    private EventSink warned(EventSink sink) {
         return new EventSink() {
             @Override
             public void header(HistoryHeader header) {
@@ -247,10 +317,7 @@ public final class HistoryCheck {
 
             @Override
             public void warning(String sentence) {
-                if (!warned[0]) {
-                    warned[0] = true;
-                    warnings.accept(sentence);
-                }
+                warnings.accept(sentence);
             }
         };
     }

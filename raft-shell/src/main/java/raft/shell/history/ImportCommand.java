@@ -7,16 +7,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import raft.checker.Budget;
-import raft.checker.Checker;
 import raft.checker.EventLine;
 import raft.checker.Verdict;
-import raft.checker.history.History;
+import raft.checker.history.HistoryFile;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
-import raft.checker.history.HistoryWriter;
-import raft.checker.model.Models;
+import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.report.FaultSpan;
 import raft.harness.report.Results;
@@ -34,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +45,7 @@ import java.util.concurrent.Callable;
         header = "Check another tool's history and save it as a run",
         description = {
             "Check another tool's history and save it as a run.",
-            "Reads JSON Lines, Jepsen's EDN and logs, and Porcupine's JSON, gzipped or not."
+            "Reads the same files as 'check'."
         },
         footer = {"Example: raft history import jepsen/history.edn --model register"})
 final class ImportCommand implements Callable<Integer> {
@@ -76,6 +74,8 @@ final class ImportCommand implements Callable<Integer> {
             description = "give up checking after this long (default: 60s)")
     private Duration timeout = Duration.ofSeconds(60);
 
+    @Mixin private MeaningOptions meaningOptions = new MeaningOptions();
+
     @Mixin private Histories histories = new Histories();
 
     @Override
@@ -86,27 +86,34 @@ final class ImportCommand implements Callable<Integer> {
         if (!Files.isRegularFile(file)) {
             throw histories.usage(file + " does not exist or is not a file");
         }
-        History read = read();
-        String modelName = model == null ? read.header().model() : model;
-        if (modelName.isEmpty() || !Models.names().contains(modelName)) {
-            throw histories.usage(
-                    "choose a model with --model: " + String.join(", ", Models.names()));
+        HistoryCheck.Result checked = histories.check(file, meaningOptions, model, timeout);
+        if (checked.model().isEmpty() && checked.verdict() instanceof Verdict.Unknown unknown) {
+            histories
+                    .err()
+                    .println(
+                            "raft: nothing was imported: "
+                                    + unknown.reason()
+                                    + "; raise --timeout");
+            return ExitStatus.UNKNOWN;
         }
-        String command =
-                "./raft history import " + file + " --model " + modelName + " --name " + name;
-        HistoryHeader header =
-                new HistoryHeader(
-                        HistoryHeader.SCHEMA,
-                        read.header().run(),
-                        read.header().workload().isEmpty() ? name : read.header().workload(),
-                        modelName,
-                        read.header().nodes(),
-                        read.header().seed());
-        History history = new History(header, read.events());
-        RunFolder folder = RunFolder.create(histories.root(), name, header.seed(), Instant.now());
-        folder.save("test.json", parameters(header, command));
-        HistoryWriter.write(folder.historyFile(), history);
-        Results results = judge(history, folder, command);
+        String modelName = checked.model();
+        List<String> words =
+                new ArrayList<>(List.of("./raft", "history", "import", file.toString()));
+        words.addAll(List.of("--model", modelName, "--name", name));
+        words.addAll(meaningOptions.words());
+        String command = ShellWords.line(words);
+        RunFolder folder;
+        Results results;
+        try (var source =
+                new HistoryFile(file, HistoryFormat.detect(file), checked.meaning().reading())) {
+            folder = RunFolder.create(histories.root(), name, checked.seed(), Instant.now());
+            // The check has already printed the warnings.
+            source.copyTo(folder.historyFile(), read -> header(read, checked), warning -> {});
+        }
+        try (HistoryIndex index = HistoryIndex.open(folder.historyFile())) {
+            folder.save("test.json", parameters(index.header(), command));
+            results = results(checked, index, folder, command);
+        }
         folder.save("results.json", results);
         if (histories.json()) {
             histories.out().println(JsonMapper.shared().writeValueAsString(results));
@@ -128,12 +135,16 @@ final class ImportCommand implements Callable<Integer> {
         return ExitStatus.of(results.verdict());
     }
 
-    private History read() {
-        try {
-            return HistoryFormat.read(file, warning -> histories.err().println("raft: " + warning));
-        } catch (IOException e) {
-            throw histories.usage(String.valueOf(e.getMessage()));
-        }
+    private HistoryHeader header(HistoryHeader read, HistoryCheck.Result checked) {
+        String workload = read.workload().isEmpty() ? name : read.workload();
+        return checked.applied(
+                new HistoryHeader(
+                        read.schema(),
+                        read.run(),
+                        workload,
+                        read.model(),
+                        read.nodes(),
+                        read.seed()));
     }
 
     private Map<String, Object> parameters(HistoryHeader header, String command) {
@@ -150,16 +161,9 @@ final class ImportCommand implements Callable<Integer> {
         return parameters;
     }
 
-    private Results judge(History history, RunFolder folder, String command) {
-        long start = System.nanoTime();
-        Verdict verdict =
-                HistoryCheck.unknownIfEmpty(
-                        Checker.check(
-                                history,
-                                Models.named(history.header().model()),
-                                new Budget(timeout, Runtime.getRuntime().maxMemory() / 2)));
-        double seconds = (System.nanoTime() - start) / 1e9;
-        HistoryIndex index = HistoryIndex.of(history, List.of());
+    private Results results(
+            HistoryCheck.Result checked, HistoryIndex index, RunFolder folder, String command) {
+        Verdict verdict = checked.verdict();
         Statistics statistics = Statistics.of(index);
         Verdict.Explanation why =
                 verdict instanceof Verdict.Violation violation ? violation.explanation() : null;
@@ -198,7 +202,7 @@ final class ImportCommand implements Callable<Integer> {
                 verdict instanceof Verdict.Unknown unknown ? List.of(unknown.reason()) : List.of(),
                 List.of(),
                 outcome.label(),
-                seconds,
+                checked.seconds(),
                 List.of(),
                 counts,
                 statistics.errors(),

@@ -228,7 +228,7 @@ final class ShowCommand implements Callable<Integer> {
                         event.f(),
                         event.key() instanceof Value.Nil
                                 ? ""
-                                : " " + HistoryIndex.plain(event.key()) + ":",
+                                : " " + Value.plain(event.key()) + ":",
                         event.type() == HistoryEvent.Type.INVOKE
                                         && event.value() instanceof Value.Nil
                                 ? ""
@@ -258,7 +258,7 @@ final class ShowCommand implements Callable<Integer> {
                         asked.f(),
                         asked.key() instanceof Value.Nil
                                 ? ""
-                                : " " + HistoryIndex.plain(asked.key()) + ":",
+                                : " " + Value.plain(asked.key()) + ":",
                         value instanceof Value.Nil && learnt == null ? "" : " " + value,
                         ended == null || ended.node() == null ? "" : " at " + ended.node(),
                         ended == null || ended.error() == null ? "" : " (" + ended.error() + ")")

@@ -17,6 +17,6 @@ public final class DataText {
     }
 
     public static String of(Value value) {
-        return value instanceof Value.Text(String text) ? text : value.toString();
+        return Value.plain(value);
     }
 }

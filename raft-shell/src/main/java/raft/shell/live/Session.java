@@ -4,6 +4,7 @@ import org.jline.terminal.Terminal;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryHeader;
+import raft.harness.files.ShellWords;
 import raft.harness.run.Parameters;
 import raft.harness.run.RunFolder;
 import raft.harness.sim.travel.Decision;
@@ -207,7 +208,9 @@ public final class Session implements AutoCloseable {
                         1,
                         0,
                         seed,
-                        "./raft shell -f " + folder.path().resolve("session.raft"),
+                        "./raft shell -f "
+                                + ShellWords.quoted(
+                                        folder.path().resolve("session.raft").toString()),
                         List.of("raft lab " + Home.VERSION, "java " + Runtime.version())));
         LiveCluster taken =
                 maker.make(

@@ -2,6 +2,7 @@ package raft.shell.repl;
 
 import picocli.CommandLine;
 
+import raft.shell.command.Crashes;
 import raft.shell.command.ExitStatus;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
@@ -91,7 +92,7 @@ public final class Engine {
             return commandLine.execute(words.toArray(String[]::new));
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             // A failing command must not end the shell.
-            err.println("raft: the command failed: " + e);
+            err.println("raft: " + Crashes.sentence(e));
             return ExitStatus.FAILURE;
         } finally {
             out.flush();

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 import raft.harness.cluster.NodeStatus;
+import raft.shell.command.SafeOutput;
 import raft.shell.live.FaultInForce;
 import raft.shell.live.LiveCluster;
 import raft.shell.live.Session;
@@ -119,7 +120,12 @@ public final class Repl {
             errors = new PrintWriter(output.errors());
             session.onShowAtOnce(() -> release(output));
         }
-        Engine engine = new Engine(tree, session, answers, errors);
+        Engine engine =
+                new Engine(
+                        tree,
+                        session,
+                        SafeOutput.of(answers, true, false),
+                        SafeOutput.of(errors, true, false));
         LineReader reader = reader(out);
         session.setInteractive(true);
         session.setAnnounce(line -> printAbove(reader, line));

@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 import raft.harness.compose.ComposedSystem;
-import raft.harness.report.ShortPath;
 import raft.harness.sim.program.Program;
 
 import java.io.IOException;
@@ -110,7 +109,7 @@ final class ComposeOptions {
 
     static void add(List<String> words, String name, @Nullable Object value) {
         if (value != null) {
-            words.addAll(List.of(name, ShortPath.quoted(value.toString())));
+            words.addAll(List.of(name, value.toString()));
         }
     }
 }

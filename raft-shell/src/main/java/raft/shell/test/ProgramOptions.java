@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
+import raft.harness.files.ShellWords;
 import raft.harness.report.RunFiles;
-import raft.harness.report.ShortPath;
 import raft.harness.sim.program.Abilities;
 import raft.harness.sim.program.Contact;
 import raft.harness.sim.program.Program;
@@ -141,7 +141,7 @@ public final class ProgramOptions {
 
     /** Returns " --bin PROGRAM", or "" if the program is null. */
     public static String words(@Nullable String program) {
-        return program == null ? "" : " --bin " + ShortPath.quoted(program);
+        return program == null ? "" : " --bin " + ShellWords.quoted(program);
     }
 
     /**

@@ -6,6 +6,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.files.ShellWords;
 import raft.harness.report.Results;
 import raft.harness.sim.Scenario;
 import raft.harness.sim.ScenarioFile;
@@ -20,6 +21,7 @@ import raft.harness.sim.program.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -200,11 +202,12 @@ public final class ProgramTest {
      * @param file the run's scenario
      */
     List<String> again(Path file) {
-        String again = "./raft test" + options.words() + " --replay " + file + arguments();
+        String scenario = ShellWords.quoted(file.toString());
+        String again = "./raft test" + options.words() + " --replay " + scenario + arguments();
         return options.abilities().steps()
                 ? List.of(
                         "Repeat it, even after changing the program: " + again,
-                        "Make it smaller: ./raft sim shrink " + file + options.words())
+                        "Make it smaller: ./raft sim shrink " + scenario + options.words())
                 : List.of("Repeat its faults, even after changing the program: " + again);
     }
 
@@ -224,29 +227,29 @@ public final class ProgramTest {
         return options.abilities().steps() && maelstrom.arguments.isEmpty()
                 ? "One run proves little. Search more: ./raft sim run"
                         + options.words()
-                        + (workload.equals(Scenario.REGISTER) ? "" : " --workload " + workload)
+                        + (workload.equals(Scenario.REGISTER)
+                                ? ""
+                                : " --workload " + ShellWords.quoted(workload))
                         + " --time-limit 3s"
                 : "";
-    }
-
-    private String chapter() {
-        return chapter == null ? "" : " --chapter " + chapter;
     }
 
     /**
      * Returns the options about the program and its nodes, for the command that repeats the run.
      */
-    String words(int nodes) {
-        return options.words()
-                + (maelstrom.nodeCount == null ? " --nodes " : " --node-count ")
-                + nodes
-                + (maelstrom.latencyMillis == 0 ? "" : " --latency " + maelstrom.latencyMillis)
-                + chapter()
-                + (replay == null ? "" : " --replay " + replay);
+    List<String> words(int nodes) {
+        List<String> words = new ArrayList<>();
+        ComposeOptions.add(words, "--bin", options.given());
+        ComposeOptions.add(words, maelstrom.nodeCount == null ? "--nodes" : "--node-count", nodes);
+        ComposeOptions.add(
+                words, "--latency", maelstrom.latencyMillis == 0 ? null : maelstrom.latencyMillis);
+        ComposeOptions.add(words, "--chapter", chapter);
+        ComposeOptions.add(words, "--replay", replay);
+        return words;
     }
 
     /** Returns the arguments of the program. They must come last in a command line. */
     String arguments() {
-        return maelstrom.arguments.isEmpty() ? "" : " -- " + String.join(" ", maelstrom.arguments);
+        return maelstrom.arguments.isEmpty() ? "" : " -- " + ShellWords.line(maelstrom.arguments);
     }
 }

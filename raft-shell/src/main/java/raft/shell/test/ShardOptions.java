@@ -10,7 +10,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-import raft.harness.report.ShortPath;
+import raft.harness.files.ShellWords;
 import raft.harness.shards.Parcel;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
@@ -35,7 +35,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Options that split a long search for bugs into parts (shards) for several machines. */
@@ -311,7 +310,7 @@ final class ShardOptions {
     }
 
     private static String shellWords(List<String> words) {
-        return words.stream().map(ShortPath::quoted).collect(Collectors.joining(" "));
+        return ShellWords.line(words);
     }
 
     private PrintWriter err() {

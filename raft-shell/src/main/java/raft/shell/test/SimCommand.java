@@ -13,8 +13,8 @@ import picocli.CommandLine.Spec;
 import raft.checker.EventLine;
 import raft.checker.Verdict;
 import raft.checker.history.HistoryEvent;
+import raft.harness.files.ShellWords;
 import raft.harness.judge.Judgment;
-import raft.harness.report.ShortPath;
 import raft.harness.run.PlantedBug;
 import raft.harness.sim.Minimiser;
 import raft.harness.sim.NodeCode;
@@ -134,7 +134,7 @@ public final class SimCommand implements Runnable {
     }
 
     static String bugWords(@Nullable String bug) {
-        return bug == null ? "" : " --bug " + ShortPath.quoted(bug);
+        return bug == null ? "" : " --bug " + ShellWords.quoted(bug);
     }
 
     public static void print(PrintWriter out, String line) {

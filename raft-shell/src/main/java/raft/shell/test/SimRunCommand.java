@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import raft.harness.files.ShellWords;
 import raft.harness.report.ShortPath;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
@@ -293,7 +294,7 @@ final class SimRunCommand implements Callable<Integer> {
         String run =
                 seed
                         + (seconds == FULL_SECONDS ? "" : " --time-limit " + seconds + "s")
-                        + (workload == null ? "" : " --workload " + workload)
+                        + (workload == null ? "" : " --workload " + ShellWords.quoted(workload))
                         + programs.nodeWords(nodes)
                         + options();
         CampaignFolder.Failure failure =
@@ -304,7 +305,8 @@ final class SimRunCommand implements Callable<Integer> {
                         result.judgment().words(),
                         Long.toHexString(result.digest()),
                         "./raft sim replay " + run,
-                        "./raft shell -c \"load " + run + "; goto violation; why\"");
+                        "./raft shell -c "
+                                + ShellWords.doubleQuoted("load " + run + "; goto violation; why"));
         print(failure, parameters());
         try {
             folder.failed(failure);

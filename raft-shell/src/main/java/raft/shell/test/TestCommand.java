@@ -19,6 +19,7 @@ import raft.harness.docker.engine.RunAuthority;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
+import raft.harness.files.ShellWords;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
@@ -929,7 +930,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     private String repeat(String kind, long chosenSeed) {
         List<String> words = new ArrayList<>(List.of("./raft", "test"));
         if (programs.isGiven()) {
-            words.add(programs.words(nodes).strip());
+            words.addAll(programs.words(nodes));
         } else if (compose.isGiven()) {
             words.addAll(compose.words());
         } else {
@@ -960,7 +961,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             words.add("--tls");
         }
         if (plan != null) {
-            words.addAll(List.of("--plan", ShortPath.quoted(plan.toString())));
+            words.addAll(List.of("--plan", plan.toString()));
         }
         if (image != null) {
             words.addAll(List.of("--image", image));
@@ -971,7 +972,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         if (bug != null) {
             words.addAll(List.of("--bug", bug));
         }
-        return String.join(" ", words) + programs.arguments();
+        return ShellWords.line(words) + programs.arguments();
     }
 
     private Path root() {

@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import raft.harness.files.UserText;
 import raft.harness.sim.travel.Decision;
 import raft.harness.sim.travel.Decision.Act;
 import raft.harness.sim.travel.Journey;
@@ -122,7 +123,7 @@ public final class BranchCommands {
 
         @Override
         protected int go() throws IOException, InterruptedException {
-            if (file != null && file.toString().endsWith(".json")) {
+            if (file != null && UserText.hasExtension(file.toString(), ".json")) {
                 return whole(file);
             }
             boolean complete =

@@ -4,6 +4,8 @@ import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 
+import raft.checker.history.Value;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,7 +55,7 @@ final class Canvas {
 
     private void set(int row, int column, char character, AttributedStyle style) {
         if (row >= 0 && row < height && column >= 0 && column < width) {
-            text[row][column] = character;
+            text[row][column] = Value.isControl(character) ? '?' : character;
             styles[row][column] = style;
         }
     }

@@ -150,15 +150,14 @@ final class Cursor {
     }
 
     HistoryFormatException errorAt(int at, String problem) {
-        long line = firstLine;
-        long lineStart = -firstColumn;
-        for (int i = 0; i < at && i < text.length(); i++) {
-            if (text.charAt(i) == '\n') {
-                line++;
-                lineStart = i + 1L;
-            }
-        }
-        return new HistoryFormatException(file, line, at - lineStart + 1, problem);
+        int lineEnd = text.lastIndexOf('\n', at - 1);
+        long lineStart = lineEnd < 0 ? -firstColumn : lineEnd + 1L;
+        return new HistoryFormatException(file, lineAt(at), at - lineStart + 1, problem);
+    }
+
+    /** Returns the line of a position, counted from 1. */
+    long lineAt(int at) {
+        return firstLine + text.chars().limit(at).filter(c -> c == '\n').count();
     }
 
     /** Describes the next character for an error message, or returns "the end". */

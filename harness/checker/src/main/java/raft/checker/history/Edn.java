@@ -20,15 +20,35 @@ final class Edn {
         while (!in.atEnd()) {
             char c = in.peek();
             if (c == ';') {
-                while (!in.atEnd() && in.peek() != '\n') {
+                while (!in.atEnd() && in.peek() != '\n' && in.peek() != '\r') {
                     in.next();
                 }
             } else if (" \t\n\r\f,\ufeff".indexOf(c) >= 0) {
                 in.next();
-            } else {
+            } else if (c != '#' || !discarded(in)) {
                 return;
             }
         }
+    }
+
+    /** Skips a value that is commented out with "#_". Returns false if no such value is next. */
+    private static boolean discarded(Cursor in) throws HistoryFormatException {
+        int start = in.position();
+        in.next();
+        if (in.next() != '_') {
+            in.moveTo(start);
+            return false;
+        }
+        in.enter();
+        value(in);
+        in.leave();
+        return true;
+    }
+
+    /** Skips a tag such as #jepsen.history.Op, and the space after it. */
+    static void skipTag(Cursor in) throws HistoryFormatException {
+        word(in);
+        skipSpace(in);
     }
 
     static Value value(Cursor in) throws HistoryFormatException {
@@ -53,11 +73,21 @@ final class Edn {
                 values.stream().sorted(Comparator.comparing(Value::toString)).toList());
     }
 
-    /** Reads the entries of a map as pairs, in order; the cursor must be at the opening brace. */
-    static List<Value> map(Cursor in) throws HistoryFormatException {
+    /** Receives the entries of a map. */
+    interface Entries {
+        void accept(Value key, Value value, boolean isSet);
+    }
+
+    private static List<Value> map(Cursor in) throws HistoryFormatException {
+        List<Value> pairs = new ArrayList<>();
+        entries(in, (key, value, isSet) -> pairs.add(Value.of(key, value)));
+        return pairs;
+    }
+
+    /** Reads the entries of a map, in order; the cursor must be at the opening brace. */
+    static void entries(Cursor in, Entries entries) throws HistoryFormatException {
         in.enter();
         in.next();
-        List<Value> pairs = new ArrayList<>();
         while (true) {
             skipSpace(in);
             if (in.atEnd()) {
@@ -66,7 +96,7 @@ final class Edn {
             if (in.peek() == '}') {
                 in.next();
                 in.leave();
-                return pairs;
+                return;
             }
             int at = in.position();
             Value key = value(in);
@@ -74,7 +104,12 @@ final class Edn {
             if (in.peek() == '}') {
                 throw in.errorAt(at, "this key has no value");
             }
-            pairs.add(Value.of(key, value(in)));
+            int from = in.position();
+            Value value = value(in);
+            entries.accept(
+                    key,
+                    value,
+                    value instanceof Value.Seq && in.between(from, from + 2).equals("#{"));
         }
     }
 
@@ -120,12 +155,7 @@ final class Edn {
             return Value.of("#" + word(in));
         }
         in.enter();
-        if (in.peek() == '_') {
-            in.next();
-            value(in);
-        } else {
-            word(in);
-        }
+        word(in);
         Value value = value(in);
         in.leave();
         return value;
@@ -179,5 +209,24 @@ final class Edn {
             in.next();
         }
         return in.between(start, in.position());
+    }
+
+    static void write(StringBuilder out, Value value) {
+        switch (value) {
+            case Value.Nil ignored -> out.append("nil");
+            case Value.Int(long number) -> out.append(number);
+            case Value.Bool(boolean truth) -> out.append(truth);
+            case Value.Text(String text) -> Json.write(out, text);
+            case Value.Seq(List<Value> values) -> {
+                out.append('[');
+                for (int i = 0; i < values.size(); i++) {
+                    if (i > 0) {
+                        out.append(' ');
+                    }
+                    write(out, values.get(i));
+                }
+                out.append(']');
+            }
+        }
     }
 }

@@ -14,6 +14,15 @@ final class EventOrder {
     private final Map<Long, String> openFunctions = new HashMap<>();
     private @Nullable HistoryEvent before;
 
+    /** Returns the event if it is right here. It begins at position {@code at} of the cursor. */
+    HistoryEvent checked(Cursor in, int at, HistoryEvent event) throws HistoryFormatException {
+        String problem = problem(event);
+        if (problem != null) {
+            throw in.errorAt(at, problem);
+        }
+        return event;
+    }
+
     /** Returns one sentence that says why this event is wrong here, or null if it is right. */
     @Nullable String problem(HistoryEvent event) {
         HistoryEvent last = before;

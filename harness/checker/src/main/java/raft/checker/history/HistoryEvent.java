@@ -54,11 +54,42 @@ public record HistoryEvent(
     /**
      * Returns whether this event ends a cas that did not find the expected value. Unlike other
      * failures, this one reveals something about the key's value. The error must begin with {@link
-     * #COMPARE_FAILED} or, as in Jepsen's histories, be missing.
+     * #COMPARE_FAILED} or be missing. The readers of Jepsen's formats give other failures an error.
      */
     public boolean refusedCas() {
         return type == Type.FAIL
                 && f.equals("cas")
                 && (error == null || error.startsWith(COMPARE_FAILED));
+    }
+
+    /** Returns whether this event ends a read that found no value. */
+    public boolean isReadOfNil() {
+        return type == Type.OK && f.equals("read") && value instanceof Value.Nil;
+    }
+
+    /** Returns whether the time is a recorded one. A file without times gets 1 ms per event. */
+    public boolean hasTime() {
+        return timeNanos != index * 1_000_000;
+    }
+
+    /** Returns the error for a format in which a cas without an error says nothing. */
+    @Nullable String statedError() {
+        return error == null && refusedCas() ? COMPARE_FAILED : error;
+    }
+
+    HistoryEvent at(long newIndex, long newNanos) {
+        return new HistoryEvent(
+                newIndex, newNanos, process, type, f, key, value, node, error, term, logIndex);
+    }
+
+    HistoryEvent as(String newF, Value newKey, Value newValue) {
+        return new HistoryEvent(
+                index, timeNanos, process, type, newF, newKey, newValue, node, error, term,
+                logIndex);
+    }
+
+    HistoryEvent as(Type newType) {
+        return new HistoryEvent(
+                index, timeNanos, process, newType, f, key, value, node, error, term, logIndex);
     }
 }

@@ -5,11 +5,13 @@ import org.jspecify.annotations.Nullable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * A history file of any format. It can be read into memory as a whole. A file that is too large for
@@ -22,42 +24,50 @@ import java.util.function.LongConsumer;
 public final class HistoryFile implements Closeable {
     private final Path path;
     private final HistoryFormat format;
-    private @Nullable Survey survey;
+    private final Reading reading;
+    private final List<String> warnings = new ArrayList<>();
+    private @Nullable Guess guess;
+    private boolean keyed;
     private @Nullable SortedRuns sorted;
 
     public HistoryFile(Path path, HistoryFormat format) {
+        this(path, format, Reading.PLAIN);
+    }
+
+    public HistoryFile(Path path, HistoryFormat format, Reading reading) {
         this.path = path;
         this.format = format;
+        this.reading = reading;
+    }
+
+    /** Returns what was guessed. Null if the file has a header, or has not been read yet. */
+    public @Nullable Guess guess() {
+        return guess;
     }
 
     /**
      * Reads the whole file into memory.
      *
-     * @param warnings receives one sentence for each suspicious line of a JSON Lines file
+     * @param warned receives one sentence for each kind of thing that was left out
      * @param watch receives the number of bytes read (after decompression) from time to time. To
      *     stop the reading, it may throw an unchecked exception
      */
-    History read(Consumer<String> warnings, LongConsumer watch) throws IOException {
+    public History read(Consumer<String> warned, LongConsumer watch) throws IOException {
         if (format == HistoryFormat.JSON_LINES) {
-            return HistoryReader.read(path, warnings, watch);
+            return HistoryReader.read(path, warned, watch);
         }
-        var all = new Survey();
         List<HistoryEvent> events = new ArrayList<>();
-        parse(
-                watch,
-                event -> {
-                    all.see(event);
-                    events.add(event);
-                });
+        HistoryHeader header = header(survey(watch, events::add));
+        warnings.forEach(warned);
         if (format == HistoryFormat.OPERATIONS_JSON) {
             events.sort(OperationsJson.ORDER);
             for (int i = 0; i < events.size(); i++) {
-                events.set(i, OperationsJson.renumbered(events.get(i), i));
+                events.set(i, events.get(i).at(i, events.get(i).timeNanos()));
             }
-        } else if (keyed(all)) {
-            events.replaceAll(new KeyPairs()::without);
+        } else {
+            events.replaceAll(finishing());
         }
-        return new History(header(all), events);
+        return new History(header, events);
     }
 
     /**
@@ -70,63 +80,128 @@ public final class HistoryFile implements Closeable {
             HistoryReader.stream(path, sink, watch);
             return;
         }
-        if (survey == null) {
-            survey = survey(watch);
+        boolean sorts = format == HistoryFormat.OPERATIONS_JSON;
+        if (sorts && sorted == null) {
+            sort(watch);
         }
-        sink.header(header(survey));
+        sink.header(header(guess == null ? survey(watch, event -> {}) : guess));
+        warnings.forEach(sink::warning);
         if (sorted != null) {
             sorted.merge(sink::event);
-        } else if (keyed(survey)) {
-            var pairs = new KeyPairs();
-            parse(watch, event -> sink.event(pairs.without(event)));
         } else {
-            parse(watch, sink::event);
+            UnaryOperator<HistoryEvent> finishing = finishing();
+            parse(watch, new Remarks(), event -> sink.event(finishing.apply(event)));
+        }
+    }
+
+    /**
+     * Writes the history as JSON Lines, without holding it in memory.
+     *
+     * @param header changes the header for the copy
+     */
+    public void copyTo(Path copy, UnaryOperator<HistoryHeader> header, Consumer<String> warned)
+            throws IOException {
+        try (var out = new HistoryWriter.Buffered(copy)) {
+            stream(
+                    new EventSink() {
+                        @Override
+                        public void header(HistoryHeader read) {
+                            out.header(header.apply(read));
+                        }
+
+                        @Override
+                        public void event(HistoryEvent event) {
+                            out.event(event);
+                        }
+
+                        @Override
+                        public void warning(String sentence) {
+                            warned.accept(sentence);
+                        }
+                    },
+                    bytes -> {});
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private void sort(LongConsumer watch) throws IOException {
+        var runs = new SortedRuns();
+        try {
+            survey(watch, runs::add);
+            runs.end();
+            sorted = runs;
+        } finally {
+            if (sorted == null) {
+                runs.close();
+            }
         }
     }
 
     /** Reads the file for the first time, to find its model and whether its values contain keys. */
-    private Survey survey(LongConsumer watch) throws IOException {
-        var all = new Survey();
-        if (format != HistoryFormat.OPERATIONS_JSON) {
-            parse(watch, all::see);
-            return all;
-        }
-        close();
-        var runs = new SortedRuns();
-        sorted = runs;
-        parse(
-                watch,
-                event -> {
-                    all.see(event);
-                    runs.add(event);
-                });
-        runs.end();
-        return all;
+    private Guess survey(LongConsumer watch, Consumer<HistoryEvent> events) throws IOException {
+        var survey = new Survey();
+        var remarks = new Remarks();
+        parse(watch, remarks, events.andThen(survey::see));
+        keyed = format.isJepsen() && survey.keyed();
+        warnings.clear();
+        remarks.report(path.toString(), warnings::add);
+        guess = remarks.added(survey.guess(format.isJepsen()));
+        return guess;
     }
 
-    private void parse(LongConsumer watch, Consumer<HistoryEvent> events) throws IOException {
-        String name = path.toString();
-        try (var in = new HistoryText(path, watch)) {
-            switch (format) {
-                case JEPSEN_LOG -> JepsenLog.read(name, in, events);
-                case OPERATIONS_JSON -> new OperationsJson(new Cursor(name, in), events).read();
-                case EDN, JSON_LINES -> new EdnHistory(new Cursor(name, in), events).read();
+    private void parse(LongConsumer watch, Remarks remarks, Consumer<HistoryEvent> events)
+            throws IOException {
+        try {
+            if (format == HistoryFormat.OPERATIONS_JSON) {
+                parseOperations(watch, remarks, events);
+                return;
+            }
+            var jepsen = new JepsenEvents(reading, remarks, events);
+            try (var in = new HistoryText(path, watch)) {
+                if (format == HistoryFormat.JEPSEN_LOG) {
+                    new JepsenLog(path.toString(), remarks, jepsen).read(in);
+                } else {
+                    boolean json = format == HistoryFormat.JEPSEN_JSON;
+                    new JepsenMaps(new Cursor(path.toString(), in), json, jepsen).read(remarks);
+                }
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    /**
-     * Returns whether keys must be split off the values. Only Jepsen's formats (EDN and log) put
-     * keys into values.
-     */
-    private boolean keyed(Survey all) {
-        return format != HistoryFormat.OPERATIONS_JSON && all.keyed();
+    private void parseOperations(LongConsumer watch, Remarks remarks, Consumer<HistoryEvent> events)
+            throws IOException {
+        List<Path> parts = EtcdReport.around(path);
+        if (parts.size() > 1) {
+            remarks.warn("read the files of all " + parts.size() + " clients as one history");
+        }
+        var operations = new OperationsJson(reading, remarks, events);
+        long byteCount = 0;
+        for (Path part : parts) {
+            long before = byteCount;
+            try (var in = new HistoryText(part, bytes -> watch.accept(before + bytes))) {
+                operations.read(new Cursor(part.toString(), in));
+            }
+            byteCount += Files.size(part);
+        }
+        operations.end();
     }
 
-    private HistoryHeader header(Survey all) {
-        return HistoryFormat.header(path.toString(), all.model(keyed(all)));
+    /** Returns the last step for the events of Jepsen, which needs the result of the survey. */
+    private UnaryOperator<HistoryEvent> finishing() {
+        var pairs = new KeyPairs();
+        boolean nilIsUnknown = reading.assumes(Assumption.NIL_UNKNOWN);
+        return read -> {
+            HistoryEvent event = keyed ? pairs.without(read) : read;
+            return nilIsUnknown && event.isReadOfNil() ? event.as(HistoryEvent.Type.FAIL) : event;
+        };
+    }
+
+    private HistoryHeader header(Guess guessed) {
+        return new HistoryHeader(
+                HistoryHeader.SCHEMA, path.toString(), "", guessed.model(), List.of(), 0);
     }
 
     /** Deletes the temporary files of the sort. */

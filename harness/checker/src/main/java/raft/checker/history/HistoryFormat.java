@@ -1,12 +1,15 @@
 package raft.checker.history;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 
 /** The file formats that can be read as a history. */
 public enum HistoryFormat {
@@ -20,75 +23,95 @@ public enum HistoryFormat {
     EDN,
     /** Jepsen's log lines: {@code INFO jepsen.util - 0 :invoke :write 3}. */
     JEPSEN_LOG,
-    /** Porcupine's operations: JSON objects with clientId, call, return, input and output. */
-    OPERATIONS_JSON;
+    /**
+     * Porcupine's operations: JSON objects with clientId, call, return, input and output. etcd's
+     * robustness tests write this format too.
+     */
+    OPERATIONS_JSON,
+    /** Jepsen's operations as JSON objects, as elle-cli reads them. */
+    JEPSEN_JSON;
 
-    private static final int BEGINNING_CHARS = 1 << 13;
+    private static final String EDN_SPACE = "(?:[\\s,]++|;\\V*+)*+";
+
+    /** Matches the beginning of EDN: a map, a record's tag, or nothing but comments. */
+    private static final Pattern EDN_START =
+            Pattern.compile(
+                    EDN_SPACE + "[\\[(]?" + EDN_SPACE + "(?:\\{|#[\\w.:/-]++\\s*+\\{|#_|[\\])]|$)");
+
+    private static final Pattern JSON_START = Pattern.compile("\\[?\\s*+(\\{)\\s*+\"");
 
     /**
-     * Detects a file's format by its beginning.
+     * Detects a file's format by its beginning. A file that is neither JSON nor EDN counts as a
+     * log, whose operations may begin much later.
      *
-     * @throws HistoryFormatException if the file has none of the formats
+     * @throws HistoryFormatException if the file is empty, or is JSON of another kind
      */
     public static HistoryFormat detect(Path file) throws IOException {
-        // Read a fixed number of characters, not a line: the whole file may be one line.
-        char[] start = new char[BEGINNING_CHARS];
-        try (var in = new HistoryText(file, bytes -> {})) {
-            int count = 0;
-            for (int n = 0; n >= 0 && count < start.length; count += Math.max(0, n)) {
-                n = in.read(start, count, start.length - count);
-            }
-            return detect(file.toString(), new String(start, 0, count));
-        }
-    }
-
-    private static HistoryFormat detect(String file, String text) throws HistoryFormatException {
-        String start = text.replaceFirst("^\ufeff", "").stripLeading();
+        String start = HistoryText.beginning(file);
         if (start.isEmpty()) {
-            throw new HistoryFormatException(file, 1, 1, "the file is empty");
+            throw new HistoryFormatException(file.toString(), 1, 1, "the file is empty");
         }
-        int lineEnd = start.indexOf('\n');
-        String first = lineEnd < 0 ? start : start.substring(0, lineEnd);
-        if (first.startsWith("{\"schema\"")
-                || (first.startsWith("{") && first.contains("\"schema\""))) {
-            return JSON_LINES;
+        if (JSON_START.matcher(start).lookingAt()) {
+            return ofJson(file);
         }
-        String head = start.replaceFirst("^[\\[(\\s]+", "");
-        if (head.startsWith("{:")
-                || head.startsWith("#")
-                || head.startsWith(";")
-                || start.startsWith("(")) {
-            return EDN;
-        }
-        if (head.startsWith("{\"") && isOperations(head)) {
+        if (start.matches("\\[\\s*+]\\s*+")) {
             return OPERATIONS_JSON;
         }
-        if (head.startsWith("{\"")) {
-            throw new HistoryFormatException(
-                    file, 1, 1, "the first line must be a header with \"schema\"");
-        }
-        if (JepsenLog.looksLike(start)) {
-            return JEPSEN_LOG;
-        }
-        if (start.startsWith("[") || head.startsWith("{")) {
-            return start.startsWith("[]") ? OPERATIONS_JSON : EDN;
-        }
-        throw new HistoryFormatException(
-                file,
-                1,
-                1,
-                "this is not a history; expected JSON Lines with a header, EDN, Jepsen's log lines,"
-                        + " or a JSON list of operations");
+        boolean edn = EDN_START.matcher(start).lookingAt();
+        return edn
+                        || (start.startsWith("[")
+                                && !start.contains("jepsen.")
+                                && !JepsenLog.looksLike(start))
+                ? EDN
+                : JEPSEN_LOG;
     }
 
-    private static boolean isOperations(String head) {
-        String lower = head.toLowerCase(Locale.ROOT);
-        return lower.contains("\"call\"") || lower.contains("\"input\"");
+    /** Detects the format by the fields of the first object. */
+    private static HistoryFormat ofJson(Path file) throws IOException {
+        try (var text = new HistoryText(file, bytes -> {})) {
+            var in = new Cursor(file.toString(), text);
+            while (in.peek() != '{' && !in.atEnd()) {
+                in.next();
+            }
+            int at = in.position();
+            Set<String> names = new LinkedHashSet<>();
+            for (boolean more = Json.open(in); more; more = Json.more(in, '}')) {
+                String name = Json.name(in).toLowerCase(Locale.ROOT);
+                names.add(name);
+                if (name.equals("schema") || name.equals("call") || name.equals("input")) {
+                    return name.equals("schema") ? JSON_LINES : OPERATIONS_JSON;
+                }
+                // A list may be the whole history, which is too long to read here.
+                if (in.peek() == '[' && name.matches("history|operations|events|ops")) {
+                    throw in.error(
+                            "the operations are inside the field \"%s\"; save only that list, for example with 'jq .%s'"
+                                    .formatted(name, name));
+                }
+                Json.value(in);
+            }
+            if (names.contains("kind") && names.contains("id")) {
+                return OPERATIONS_JSON;
+            }
+            if (names.contains("type") || names.contains("process")) {
+                return JEPSEN_JSON;
+            }
+            throw in.errorAt(
+                    at,
+                    "this object is neither a header (with \"schema\") nor an operation of Jepsen"
+                            + " (\"process\", \"type\", \"f\") or Porcupine (\"call\", \"input\")");
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Returns whether this is one of Jepsen's formats. */
+    public boolean isJepsen() {
+        return this == EDN || this == JEPSEN_LOG || this == JEPSEN_JSON;
     }
 
     /**
-     * Reads a file of any format. {@code warnings} receives one sentence for each suspicious line
-     * of a JSON Lines file.
+     * Reads a file of any format. {@code warnings} receives one sentence for each kind of thing
+     * that was left out.
      */
     public static History read(Path file, Consumer<String> warnings) throws IOException {
         return read(file, detect(file), warnings);
@@ -116,14 +139,10 @@ public enum HistoryFormat {
     public static void write(Path file, HistoryFormat format, History history) throws IOException {
         switch (format) {
             case JSON_LINES -> HistoryWriter.write(file, history);
-            case EDN -> Files.writeString(file, EdnHistory.write(history));
+            case EDN -> Files.writeString(file, JepsenMaps.edn(history));
+            case JEPSEN_JSON -> Files.writeString(file, JepsenMaps.json(history));
             case JEPSEN_LOG -> Files.writeString(file, JepsenLog.write(history));
             case OPERATIONS_JSON -> Files.writeString(file, OperationsJson.write(history));
         }
-    }
-
-    /** Returns a header for a file that has none. */
-    static HistoryHeader header(String file, String model) {
-        return new HistoryHeader(HistoryHeader.SCHEMA, file, "", model, List.of(), 0);
     }
 }

@@ -7,11 +7,31 @@ import java.io.Serial;
 public final class HistoryFormatException extends IOException {
     @Serial private static final long serialVersionUID = 1L;
 
+    private final long line;
+    private final long column;
+    private final String problem;
+
     /**
      * @param line counted from 1
      * @param column counted from 1, in characters
      */
     public HistoryFormatException(String file, long line, long column, String problem) {
-        super(file + ":" + line + ":" + column + ": " + problem);
+        super(file + ":" + line + ":" + column + ": " + Value.printable(problem));
+        this.line = line;
+        this.column = column;
+        this.problem = Value.printable(problem);
+    }
+
+    public long line() {
+        return line;
+    }
+
+    public long column() {
+        return column;
+    }
+
+    /** Returns the message without file, line and column. */
+    public String problem() {
+        return problem;
     }
 }

@@ -28,11 +28,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * An index for showing and filtering a history. The index is a table with one row per event. Its
- * columns are the fields that filters and charts need. If the history is a plain JSON Lines file,
- * the events stay on disk until they are needed.
+ * columns are the fields that filters and charts need. The events stay on disk until they are
+ * needed.
  *
  * <p>For a large file the columns are saved beside it as {@code <file>.index}. They are reused
  * until the history's size or modification time changes. So a command such as {@code history show}
@@ -48,7 +50,7 @@ public final class HistoryIndex implements AutoCloseable {
     private static final long SMALL_FILE_BYTES = 1 << 20;
 
     private static final int MAGIC = 0x524c4849; // "RLHI"
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
     private static final int WARNINGS_MAX = 20;
 
     /**
@@ -93,17 +95,28 @@ public final class HistoryIndex implements AutoCloseable {
     }
 
     /**
-     * Opens a history of any known format. The events stay on disk only if the file is plain JSON
-     * Lines: not gzipped, and without a byte order mark. Any other file is read into memory, and an
-     * unreadable line is an error.
+     * Opens a history of any known format. A file that is not plain JSON Lines is converted to a
+     * temporary one, and an unreadable line is then an error.
      *
      * @throws IOException if the file is missing or is not a history
      */
     public static HistoryIndex open(Path history) throws IOException {
-        if (HistoryFormat.detect(history) != HistoryFormat.JSON_LINES
-                || !HistoryText.isPlain(history)) {
-            List<String> warnings = new ArrayList<>();
-            return of(HistoryFormat.read(history, warnings::add), warnings);
+        return open(history, Reading.PLAIN);
+    }
+
+    /** As {@link #open(Path)}; {@code reading} applies to the formats of other tools. */
+    public static HistoryIndex open(Path history, Reading reading) throws IOException {
+        HistoryFormat format = HistoryFormat.detect(history);
+        if (format != HistoryFormat.JSON_LINES || !HistoryReader.hasPlainLines(history)) {
+            Path copy = Files.createTempFile("raft-history-", ".jsonl");
+            try (var file = new HistoryFile(history, format, reading)) {
+                List<String> warnings = new ArrayList<>();
+                file.copyTo(copy, UnaryOperator.identity(), warnings::add);
+                return build(copy, null, stamp(copy), warnings);
+            } finally {
+                // The index keeps the file open, so it can still read it.
+                deleteQuietly(copy);
+            }
         }
         Path saved = history.resolveSibling(history.getFileName() + ".index");
         long[] stamp = stamp(history);
@@ -113,7 +126,7 @@ public final class HistoryIndex implements AutoCloseable {
                 return index;
             }
         }
-        return build(history, saved, stamp);
+        return build(history, saved, stamp, new ArrayList<>());
     }
 
     /** Indexes a history that is already in memory. */
@@ -134,22 +147,21 @@ public final class HistoryIndex implements AutoCloseable {
 
     // ---- Building ----
 
-    private static HistoryIndex build(Path history, Path saved, long[] stamp) throws IOException {
+    private static HistoryIndex build(
+            Path history, @Nullable Path saved, long[] stamp, List<String> warnings)
+            throws IOException {
         var columns = new Columns();
-        List<String> warnings = new ArrayList<>();
         HistoryHeader header;
         try (var lines = new Lines(history)) {
             String first = lines.next();
             if (first == null) {
                 throw new HistoryFormatException(history.toString(), 1, 1, "the file is empty");
             }
-            header =
-                    HistoryReader.header(
-                            new Cursor(history.toString(), first, 1), warnings::add, true);
+            header = HistoryReader.header(new Cursor(history.toString(), first, 1), warnings::add);
             readEvents(history, lines, columns, warnings);
         }
         LongBuffer rows = columns.rows();
-        if (stamp[0] >= SMALL_FILE_BYTES) {
+        if (saved != null && stamp[0] >= SMALL_FILE_BYTES) {
             save(saved, stamp, header, warnings, columns, rows);
         }
         return new HistoryIndex(
@@ -292,27 +304,25 @@ public final class HistoryIndex implements AutoCloseable {
         private final Names<String> nodes = new Names<>((1 << 12) - 1, "…");
         private final Names<String> errors = new Names<>((1 << 16) - 1, "…");
         private final Map<Long, Integer> open = new HashMap<>();
-        private long[] rows = new long[ROW_LONGS * 1024];
+        private final IndexRows rows = new IndexRows();
         private int count;
 
         void add(HistoryEvent event, long offset) {
-            if ((count + 1) * ROW_LONGS > rows.length) {
-                rows = Arrays.copyOf(rows, rows.length * 2);
-            }
             int at = count * ROW_LONGS;
             int partner = partner(event);
-            rows[at] = offset;
-            rows[at + 1] = event.timeNanos();
-            rows[at + 2] = event.process() << 32 | (partner & 0xffffffffL);
-            rows[at + 3] =
+            rows.set(at, offset);
+            rows.set(at + 1, event.timeNanos());
+            rows.set(at + 2, event.process() << 32 | (partner & 0xffffffffL));
+            rows.set(
+                    at + 3,
                     (long) event.type().ordinal()
                             | (long) functions.number(event.f()) << 2
                             | (long) (event.node() == null ? 0 : nodes.number(event.node()) + 1)
                                     << 14
                             | (long) (event.error() == null ? 0 : errors.number(event.error()) + 1)
                                     << 26
-                            | (long) keys.number(event.key()) << 42;
-            rows[at + 4] = bits(event.value());
+                            | (long) keys.number(event.key()) << 42);
+            rows.set(at + 4, bits(event.value()));
             count++;
         }
 
@@ -333,12 +343,14 @@ public final class HistoryIndex implements AutoCloseable {
                 return -1;
             }
             int at = invocation * ROW_LONGS + 2;
-            rows[at] = (rows[at] & 0xffffffff00000000L) | count;
+            rows.set(at, (rows.get(at) & 0xffffffff00000000L) | count);
             return invocation;
         }
 
+        /** Ends the building. */
         LongBuffer rows() {
-            return LongBuffer.wrap(rows, 0, count * ROW_LONGS).slice();
+            rows.close();
+            return rows.first(count * ROW_LONGS);
         }
     }
 
@@ -381,6 +393,7 @@ public final class HistoryIndex implements AutoCloseable {
                 out.writeInt(header.schema());
                 out.writeLong(header.seed());
                 writeAll(out, header.nodes());
+                writeAll(out, Stream.ofNullable(header.initial()).map(HistoryIndex::json).toList());
                 writeAll(out, warnings);
                 writeAll(out, columns.functions.names);
                 writeAll(out, columns.nodes.names);
@@ -494,14 +507,24 @@ public final class HistoryIndex implements AutoCloseable {
             String model = readText(in);
             int schema = in.readInt();
             long seed = in.readLong();
-            var header = new HistoryHeader(schema, run, workload, model, readAll(in), seed);
+            List<String> nodes = readAll(in);
+            List<String> initial = readAll(in);
+            var header =
+                    new HistoryHeader(
+                            schema,
+                            run,
+                            workload,
+                            model,
+                            nodes,
+                            seed,
+                            initial.isEmpty() ? null : value(initial.getFirst()));
             List<String> warnings = readAll(in);
             var columns = new Columns();
             columns.functions.names.addAll(readAll(in));
             columns.nodes.names.addAll(readAll(in));
             columns.errors.names.addAll(readAll(in));
             for (String key : readAll(in)) {
-                columns.keys.names.add(Json.value(new Cursor("the index", key, 1)));
+                columns.keys.names.add(value(key));
             }
             return new HistoryIndex(
                     header,
@@ -512,6 +535,10 @@ public final class HistoryIndex implements AutoCloseable {
                     List.of(),
                     true);
         }
+    }
+
+    private static Value value(String json) throws HistoryFormatException {
+        return Json.value(new Cursor("the index", json, 1));
     }
 
     private static List<String> readAll(DataInputStream in) throws IOException {
@@ -632,6 +659,26 @@ public final class HistoryIndex implements AutoCloseable {
         return low;
     }
 
+    /** Returns the position of the event with this index, or -1 if there is none. */
+    public int positionOf(long index) {
+        int low = 0;
+        int high = size - 1;
+        while (low <= high) {
+            // In most histories, the index is the position.
+            int middle = index >= low && index <= high ? (int) index : (low + high) >>> 1;
+            long found = event(middle).index();
+            if (found == index) {
+                return middle;
+            }
+            if (found < index) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return -1;
+    }
+
     /**
      * Returns the event itself.
      *
@@ -724,7 +771,9 @@ public final class HistoryIndex implements AutoCloseable {
      */
     public void find(Filter filter, Match match) {
         int[] keyNumbers =
-                filter.key == null ? NOT_FOUND : numbers(keys, k -> plain(k).equals(filter.key));
+                filter.key == null
+                        ? NOT_FOUND
+                        : numbers(keys, k -> Value.plain(k).equals(filter.key));
         int[] errorNumbers =
                 filter.error == null ? NOT_FOUND : numbers(errors, contains(filter.error));
         int function = filter.function == null ? -1 : functions.indexOf(filter.function);
@@ -763,15 +812,10 @@ public final class HistoryIndex implements AutoCloseable {
     }
 
     private static boolean holds(Value value, String text) {
-        return plain(value).equals(text)
+        return Value.plain(value).equals(text)
                 || value.toString().equals(text)
                 || (value instanceof Value.Seq(List<Value> values)
                         && values.stream().anyMatch(part -> holds(part, text)));
-    }
-
-    /** Returns a value as users type it: text without its quotes. */
-    public static String plain(Value value) {
-        return value instanceof Value.Text(String text) ? text : value.toString();
     }
 
     private static java.util.function.Predicate<String> contains(String part) {

@@ -1,6 +1,9 @@
 package raft.checker.history;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +12,8 @@ import java.util.function.LongConsumer;
 
 /**
  * Reads histories in the lab's own JSON Lines format. A killed harness can leave the last line
- * incomplete. Such a line causes only a warning. Every other mistake is a {@link
- * HistoryFormatException} with line and column.
+ * incomplete. Such a line causes only a warning, and so do most {@link UnknownFields}. Every other
+ * mistake is a {@link HistoryFormatException} with line and column.
  */
 public final class HistoryReader {
     private HistoryReader() {}
@@ -34,19 +37,70 @@ public final class HistoryReader {
 
     /** Passes a history to {@code sink} event by event. */
     static void stream(Path file, EventSink sink, LongConsumer watch) throws IOException {
+        var unknownFields = UnknownFields.ofJson();
+        boolean indented = isIndented(HistoryText.beginning(file));
         try (var in = new HistoryText(file, watch)) {
-            stream(file.toString(), in, sink);
+            if (indented) {
+                objects(new Cursor(file.toString(), in), unknownFields, sink);
+            } else {
+                lines(file.toString(), in, unknownFields, sink);
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
+        var remarks = new Remarks();
+        unknownFields.end(remarks);
+        remarks.report(file.toString(), sink::warning);
     }
 
-    static void stream(String file, HistoryText in, EventSink sink) throws IOException {
+    /** Returns whether each event can be read from the file's bytes, as a line by itself. */
+    static boolean hasPlainLines(Path file) throws IOException {
+        if (!HistoryText.isPlain(file)) {
+            return false;
+        }
+        String beginning = HistoryText.beginning(file);
+        return !isIndented(beginning) && (beginning.contains("\n") || !beginning.contains("\r"));
+    }
+
+    /** Returns whether a file begins as if a tool had indented it or put it into a list. */
+    private static boolean isIndented(String beginning) {
+        return beginning.startsWith("[")
+                || beginning.lines().anyMatch(line -> line.strip().equals("{"));
+    }
+
+    private static void objects(Cursor in, UnknownFields unknownFields, EventSink sink)
+            throws HistoryFormatException {
+        var order = new EventOrder();
+        long[] count = {-1};
+        Json.eachObject(
+                in,
+                () -> {
+                    int at = in.position();
+                    if (count[0] < 0) {
+                        sink.header(header(in, warning -> {}, false, unknownFields));
+                    } else {
+                        sink.event(order.checked(in, at, event(in, count[0], unknownFields)));
+                    }
+                    count[0]++;
+                });
+    }
+
+    private static void lines(
+            String file, HistoryText in, UnknownFields unknownFields, EventSink sink)
+            throws IOException {
+        long lineNumber = 1;
         String line = in.line();
+        for (; line != null && line.isBlank(); line = in.line()) {
+            lineNumber++;
+        }
         if (line == null) {
             throw new HistoryFormatException(file, 1, 1, "the file is empty");
         }
-        sink.header(header(new Cursor(file, line, 1), warning -> {}, false));
+        var first = new Cursor(file, line, lineNumber);
+        HistoryHeader header = header(first, warning -> {}, false, unknownFields);
+        end(first);
+        sink.header(header);
         var order = new EventOrder();
-        long lineNumber = 1;
         long eventCount = 0;
         line = in.line();
         while (line != null) {
@@ -56,7 +110,8 @@ public final class HistoryReader {
                 var cursor = new Cursor(file, line, lineNumber);
                 HistoryEvent event;
                 try {
-                    event = event(cursor, eventCount);
+                    event = event(cursor, eventCount, unknownFields);
+                    end(cursor);
                 } catch (HistoryFormatException e) {
                     if (following == null && torn(line)) {
                         sink.warning(
@@ -68,11 +123,7 @@ public final class HistoryReader {
                     }
                     throw e;
                 }
-                String problem = order.problem(event);
-                if (problem != null) {
-                    throw cursor.errorAt(0, problem);
-                }
-                sink.event(event);
+                sink.event(order.checked(cursor, 0, event));
                 eventCount++;
             }
             line = following;
@@ -84,14 +135,19 @@ public final class HistoryReader {
         return line.startsWith("{") && !line.stripTrailing().endsWith("}");
     }
 
-    /**
-     * Reads a header.
-     *
-     * @param lenient whether an unknown schema version is only a warning. Such a history can be
-     *     shown, but not checked
-     */
-    static HistoryHeader header(Cursor in, Consumer<String> warnings, boolean lenient)
+    /** Reads a header's line to show the history. An unknown schema version is only a warning. */
+    static HistoryHeader header(Cursor line, Consumer<String> warnings)
             throws HistoryFormatException {
+        HistoryHeader header = header(line, warnings, true, UnknownFields.ofJson());
+        end(line);
+        return header;
+    }
+
+    private static HistoryHeader header(
+            Cursor in, Consumer<String> warnings, boolean lenient, UnknownFields unknownFields)
+            throws HistoryFormatException {
+        int start = in.position();
+        Value initial = null;
         long schema = -1;
         String run = "";
         String workload = "";
@@ -116,13 +172,12 @@ public final class HistoryReader {
                         nodes.add(text(in, at, name, node));
                     }
                 }
-                default -> {
-                    // Ignore unknown fields: later versions may add some.
-                }
+                case "initial" -> initial = value;
+                default -> unknownFields.ignore(List.of(name));
             }
         }
         if (schema == -1) {
-            throw in.errorAt(0, "the first line must be a header with \"schema\"");
+            throw in.errorAt(start, "the first line must be a header with \"schema\"");
         }
         if (schema != HistoryHeader.SCHEMA && lenient) {
             warnings.accept(
@@ -133,10 +188,9 @@ public final class HistoryReader {
                             + "; unknown fields are left out");
         } else if (schema != HistoryHeader.SCHEMA) {
             throw in.errorAt(
-                    0, "schema " + schema + " is not known; expected " + HistoryHeader.SCHEMA);
+                    start, "schema " + schema + " is not known; expected " + HistoryHeader.SCHEMA);
         }
-        end(in);
-        return new HistoryHeader((int) schema, run, workload, model, nodes, seed);
+        return new HistoryHeader((int) schema, run, workload, model, nodes, seed, initial);
     }
 
     /** Reads one event, as {@link HistoryWriter#line} writes it. */
@@ -149,14 +203,23 @@ public final class HistoryReader {
      *
      * @param count number of earlier events; used as the index if the line has no "index" field
      */
-    static HistoryEvent event(Cursor in, long count) throws HistoryFormatException {
+    static HistoryEvent event(Cursor line, long count) throws HistoryFormatException {
+        HistoryEvent event = event(line, count, null);
+        end(line);
+        return event;
+    }
+
+    private static HistoryEvent event(Cursor in, long count, @Nullable UnknownFields unknownFields)
+            throws HistoryFormatException {
+        int start = in.position();
+        List<String> unknown = new ArrayList<>(0);
         long index = count;
         long time = 0;
         long process = Long.MIN_VALUE;
         HistoryEvent.Type type = null;
         String f = null;
         Value key = Value.NIL;
-        Value value = Value.NIL;
+        Value value = null;
         String node = null;
         String error = null;
         long term = 0;
@@ -173,23 +236,34 @@ public final class HistoryReader {
                 case "f" -> f = text(in, at, name, given);
                 case "key" -> key = given;
                 case "value" -> value = given;
-                case "node" -> node = text(in, at, name, given);
-                case "error" ->
-                        error = given instanceof Value.Text(String t) ? t : given.toString();
+                case "node" -> node = given instanceof Value.Nil ? null : text(in, at, name, given);
+                case "error" -> error = Value.plain(given);
                 case "term" -> term = wholeNumber(in, at, name, given);
                 case "logIndex" -> logIndex = wholeNumber(in, at, name, given);
-                default -> {
-                    // Ignore unknown fields: later versions may add some.
-                }
+                default -> unknown.add(name);
             }
         }
-        end(in);
         if (process == Long.MIN_VALUE || type == null || f == null) {
             String missing = type == null ? "type" : f == null ? "f" : "process";
-            throw in.errorAt(0, "this event has no \"" + missing + "\"");
+            throw in.errorAt(start, "this event has no \"" + missing + "\"");
         }
-        return new HistoryEvent(
-                index, time, process, type, f, key, value, node, error, term, logIndex);
+        var event =
+                new HistoryEvent(
+                        index,
+                        time,
+                        process,
+                        type,
+                        f,
+                        key,
+                        value == null ? Value.NIL : value,
+                        node,
+                        error,
+                        term,
+                        logIndex);
+        if (unknownFields != null && process != HistoryEvent.NEMESIS) {
+            unknownFields.event(in, start, event, value != null, unknown);
+        }
+        return event;
     }
 
     private static long process(Cursor in, int at, Value value) throws HistoryFormatException {

@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongConsumer;
@@ -20,9 +19,9 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /**
- * The text of a history file, which may be packed with gzip. A packed file of a few megabytes can
- * contain gigabytes. To protect the memory, the caller can stop the reading, and no line may be
- * longer than {@link #LONGEST}.
+ * The text of a history file, which may be packed with gzip and have any of the {@link Encodings}.
+ * A packed file of a few megabytes can contain gigabytes. To protect the memory, the caller can
+ * stop the reading, and no line may be longer than {@link #LONGEST}.
  */
 final class HistoryText implements Closeable {
     /** Maximum length of a line, or of one operation if the file is not read line by line. */
@@ -30,7 +29,10 @@ final class HistoryText implements Closeable {
 
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int[] GZIP = {0x1f, 0x8b};
-    private static final int[] BYTE_ORDER_MARK = {0xef, 0xbb, 0xbf};
+    private static final int BEGINNING_CHARS = 1 << 13;
+
+    /** {@link #beginning} reads at most this far to get past blank lines. */
+    private static final int BEGINNING_MOST = 1 << 20;
 
     private final String file;
     private final BufferedReader reader;
@@ -48,20 +50,41 @@ final class HistoryText implements Closeable {
      */
     HistoryText(Path path, LongConsumer watch) throws IOException {
         file = path.toString();
-        CharsetDecoder decoder =
-                StandardCharsets.UTF_8
-                        .newDecoder()
-                        .replaceWith(String.valueOf(Cursor.NO_UTF8))
-                        .onMalformedInput(CodingErrorAction.REPLACE)
-                        .onUnmappableCharacter(CodingErrorAction.REPLACE);
-        InputStream bytes = new BufferedInputStream(unpacked(path, watch), BUFFER_BYTES);
-        reader = new BufferedReader(new InputStreamReader(withoutMark(bytes), decoder));
+        var bytes = new BufferedInputStream(unpacked(path, watch), BUFFER_BYTES);
+        CharsetDecoder decoder;
+        try {
+            decoder = Encodings.of(bytes).newDecoder();
+        } catch (IOException | RuntimeException e) {
+            bytes.close();
+            throw e;
+        }
+        decoder.replaceWith(String.valueOf(Cursor.NO_UTF8))
+                .onMalformedInput(CodingErrorAction.REPLACE)
+                .onUnmappableCharacter(CodingErrorAction.REPLACE);
+        reader = new BufferedReader(new InputStreamReader(bytes, decoder));
     }
 
-    /** Returns whether a file is not packed and has no byte order mark. */
+    /** Returns the first characters of a file. The whole file may be one line. */
+    static String beginning(Path path) throws IOException {
+        var text = new StringBuilder();
+        char[] chunk = new char[BEGINNING_CHARS];
+        try (var in = new HistoryText(path, bytes -> {})) {
+            while (text.length() < BEGINNING_MOST
+                    && text.toString().stripLeading().length() < BEGINNING_CHARS) {
+                int count = in.read(chunk, 0, chunk.length);
+                if (count < 0) {
+                    break;
+                }
+                text.append(chunk, 0, count);
+            }
+        }
+        return text.toString().stripLeading();
+    }
+
+    /** Returns whether a file is UTF-8 that begins with a brace: not packed, and without a mark. */
     static boolean isPlain(Path path) throws IOException {
-        try (var in = new BufferedInputStream(Files.newInputStream(path))) {
-            return !begins(in, GZIP) && !begins(in, BYTE_ORDER_MARK);
+        try (var in = Files.newInputStream(path)) {
+            return in.read() == '{' && in.read() != 0;
         }
     }
 
@@ -95,14 +118,6 @@ final class HistoryText implements Closeable {
             raw.close();
             throw e;
         }
-    }
-
-    /** Skips the byte order mark that some editors write first. */
-    private static InputStream withoutMark(InputStream in) throws IOException {
-        if (begins(in, BYTE_ORDER_MARK)) {
-            in.skipNBytes(BYTE_ORDER_MARK.length);
-        }
-        return in;
     }
 
     private static boolean begins(InputStream in, int[] with) throws IOException {

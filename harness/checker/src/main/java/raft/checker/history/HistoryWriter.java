@@ -3,6 +3,8 @@ package raft.checker.history;
 import java.io.Closeable;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,15 +68,45 @@ public final class HistoryWriter implements Closeable {
 
     /** Writes a whole history at once, which is faster than event by event. */
     public static void write(Path file, History history) throws IOException {
-        try (var out = Files.newBufferedWriter(file, StandardCharsets.UTF_8)) {
-            var line = new StringBuilder(256);
-            appendHeader(line, history.header());
-            out.append(line.append('\n'));
-            for (HistoryEvent event : history.events()) {
-                line.setLength(0);
-                appendEvent(line, event);
+        try (var out = new Buffered(file)) {
+            out.header(history.header());
+            history.events().forEach(out::event);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Writes a whole history through a buffer. A failed write is an UncheckedIOException. */
+    static final class Buffered implements Closeable {
+        private final Writer out;
+        private final StringBuilder line = new StringBuilder(256);
+
+        Buffered(Path file) throws IOException {
+            out = Files.newBufferedWriter(file, StandardCharsets.UTF_8);
+        }
+
+        void header(HistoryHeader header) {
+            appendHeader(line, header);
+            endLine();
+        }
+
+        void event(HistoryEvent event) {
+            appendEvent(line, event);
+            endLine();
+        }
+
+        private void endLine() {
+            try {
                 out.append(line.append('\n'));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
+            line.setLength(0);
+        }
+
+        @Override
+        public void close() throws IOException {
+            out.close();
         }
     }
 
@@ -128,7 +160,11 @@ public final class HistoryWriter implements Closeable {
             }
             Json.write(out, header.nodes().get(i));
         }
-        out.append("],\"seed\":").append(header.seed()).append('}');
+        out.append("],\"seed\":").append(header.seed());
+        if (header.initial() != null) {
+            Json.write(out.append(",\"initial\":"), header.initial());
+        }
+        out.append('}');
     }
 
     private static void appendEvent(StringBuilder out, HistoryEvent event) {

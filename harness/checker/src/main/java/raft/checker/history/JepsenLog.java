@@ -2,154 +2,209 @@ package raft.checker.history;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.HistoryEvent.Type;
+
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes Jepsen's log lines. They look like {@code INFO jepsen.util - 0 :invoke :write
- * 3}, {@code … jepsen.util: 0 :invoke :write 3} or, in history.txt, {@code 0 :invoke :write 3}.
- * Other lines of the log are skipped.
+ * Reads and writes Jepsen's log lines. An operation is {@code 0 :invoke :write 3}, with an optional
+ * error text at the end. It is alone in its line (history.txt), or follows the name of Jepsen's
+ * logger (jepsen.log and the console). Other lines are skipped and counted.
  *
- * <p>An error can take the place of the value, as in {@code :info :write :timed-out}; the
- * completion then keeps the invocation's value. If there are many keys, each value is a pair {@code
- * [key value]}.
+ * <p>The analysis at the end of a log lists operations again, without the logger's name. So in a
+ * log that has the name, such lines count only if they directly follow an operation, or if another
+ * logged operation comes after them.
+ *
+ * <p>An error can take the place of the value, as in {@code :info :write :timed-out}. If there are
+ * many keys, each value is a pair {@code [key value]}.
  */
 final class JepsenLog {
-    private static final Pattern LINE =
+    /** An operation must begin this early in its line. That bounds the time for matching. */
+    private static final int HEAD_CHARS = 500;
+
+    /** Matches the logger's name, or the start of the line, and the three words after it. */
+    private static final Pattern HEAD =
             Pattern.compile(
-                    "(?:.*?jepsen\\.\\S+?(?: -|:)\\s+)?(\\S+)\\s+:(invoke|ok|fail|info)\\s+:(\\S+)"
-                            + "(?:\\s+(.*))?");
+                    "(?:^\\s*+|(jepsen\\.[\\w.-]*+)(?::| -)?\\s++)(\\S++)\\s++"
+                            + ":(invoke|ok|fail|info)\\s++:?(\\S++)\\s*+");
+
+    /** Matches a line that was meant as an operation. It is an error unless HEAD matches too. */
+    private static final Pattern MEANT =
+            Pattern.compile(
+                    "(?i)(?:^\\s*+|jepsen\\.(?:util|print)(?::| -)?\\s++)\\d++\\s++"
+                            + "(?::?(?:invoke|ok|fail|info)\\b|:\\S*+(?:\\s++:|\\s*+$))"
+                            + "|\\s\\d++\\s++:(?:invoke|ok|fail|info)\\s++:");
+
+    /** Matches the line with which Jepsen ends the operations of a test. */
+    private static final Pattern END = Pattern.compile("jepsen\\.core(?::| -)?\\s++Run complete");
 
     /** Some logs end their lines with ":hint N", which says nothing about the outcome. */
-    private static final Pattern HINT = Pattern.compile("\\s*:hint\\s+-?\\d+\\s*$");
+    private static final Pattern HINT = Pattern.compile(":hint\\s++-?\\d++\\s*+$");
 
-    /**
-     * Matches a line that looks like an operation. Such a line is an error unless {@link #LINE}
-     * matches it.
-     */
-    private static final Pattern MEANT =
-            Pattern.compile("jepsen\\.util(?: -|:)\\s+\\S+\\s+:(?:invoke|ok|fail|info)?\\b");
+    private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;]*+m");
 
-    private JepsenLog() {}
+    private static final Remarks.Kind OTHER =
+            new Remarks.Kind("skipped %s without an operation", "line");
+    private static final Remarks.Kind REPEATED =
+            new Remarks.Kind("skipped %s in which the analysis repeats operations", "line");
 
+    private record Line(long number, String text) {}
+
+    private final String file;
+    private final Remarks remarks;
+    private final JepsenEvents events;
+
+    /** Operations without a logger's name that may turn out to be part of the analysis. */
+    private final List<Line> doubtful = new ArrayList<>();
+
+    private boolean logged;
+    private boolean interrupted;
+    private boolean ended;
+    private boolean namesJepsen;
+
+    JepsenLog(String file, Remarks remarks, JepsenEvents events) {
+        this.file = file;
+        this.remarks = remarks;
+        this.events = events;
+    }
+
+    /** Returns whether the beginning of a file has a line with an operation. */
     static boolean looksLike(String start) {
-        return start.lines()
-                .limit(200)
-                .anyMatch(line -> line.contains("jepsen.") || LINE.matcher(line).matches());
+        return start.lines().anyMatch(line -> head(HEAD, line).find());
     }
 
-    /**
-     * Reads all lines.
-     *
-     * @param events receives the events in order
-     */
-    static void read(String file, HistoryText in, Consumer<HistoryEvent> events)
-            throws IOException {
-        Map<Long, Value> openValues = new HashMap<>();
-        var order = new EventOrder();
-        long lineNumber = 0;
-        long eventCount = 0;
-        for (String line = in.line(); line != null; line = in.line()) {
-            lineNumber++;
-            new Cursor(file, line, lineNumber).requireUtf8();
-            Matcher matcher = LINE.matcher(line);
-            if (!matcher.matches()) {
-                if (MEANT.matcher(line).find()) {
-                    throw new HistoryFormatException(
-                            file,
-                            lineNumber,
-                            1,
-                            "an operation was expected: process, :invoke|:ok|:fail|:info, function,"
-                                    + " value");
+    private static Matcher head(Pattern pattern, String line) {
+        return pattern.matcher(line).region(0, Math.min(line.length(), HEAD_CHARS));
+    }
+
+    void read(HistoryText in) throws IOException {
+        long number = 0;
+        for (String text = in.line(); text != null; text = in.line()) {
+            number++;
+            if (!text.isBlank()) {
+                line(
+                        new Line(
+                                number,
+                                text.indexOf('\u001b') < 0
+                                        ? text
+                                        : COLOUR.matcher(text).replaceAll("")));
+            }
+        }
+        if (!doubtful.isEmpty()) {
+            remarks.count(REPEATED, doubtful.getFirst().number(), doubtful.size());
+        }
+        if (events.eventCount() == 0) {
+            throw new HistoryFormatException(
+                    file,
+                    1,
+                    1,
+                    namesJepsen
+                            ? "this log of Jepsen has no operations"
+                            : "this is not a history; expected JSON or EDN with operations, or"
+                                    + " lines of Jepsen such as '0 :invoke :write 3'");
+        }
+        events.end();
+    }
+
+    private void line(Line line) throws HistoryFormatException {
+        Matcher head = head(HEAD, line.text());
+        if (!head.find()) {
+            other(line);
+        } else if (head.group(1) != null) {
+            if (ended && !head.group(2).startsWith(":nemesis")) {
+                throw error(line, "a second test begins here; put each test into its own file");
+            }
+            for (Line earlier : doubtful) {
+                Matcher its = head(HEAD, earlier.text());
+                if (its.find()) {
+                    operation(earlier, its);
                 }
-                continue;
             }
-            HistoryEvent event = event(file, lineNumber, line, matcher, eventCount++, openValues);
-            String problem = order.problem(event);
-            if (problem != null) {
-                throw new HistoryFormatException(file, lineNumber, 1, problem);
-            }
-            events.accept(event);
-        }
-        if (eventCount == 0) {
-            throw new HistoryFormatException(file, 1, 1, "this log has no operations");
-        }
-    }
-
-    private static HistoryEvent event(
-            String file,
-            long lineNumber,
-            String line,
-            Matcher matcher,
-            long index,
-            Map<Long, Value> openValues)
-            throws HistoryFormatException {
-        long process = process(file, lineNumber, matcher);
-        var type = HistoryEvent.Type.valueOf(matcher.group(2).toUpperCase(Locale.ROOT));
-        String rest = matcher.group(4) == null ? "" : matcher.group(4);
-        String given = HINT.matcher(rest).replaceFirst("").strip();
-        Value value = Value.NIL;
-        String error = null;
-        if (!given.isEmpty()) {
-            var cursor = new Cursor(file, HINT.matcher(line).replaceFirst(""), lineNumber);
-            cursor.moveTo(matcher.start(4));
-            value = Edn.value(cursor);
-            Edn.skipSpace(cursor);
-            if (!cursor.atEnd() && type != HistoryEvent.Type.INVOKE) {
-                error = Edn.value(cursor).toString().replace("\"", "");
-            }
-        }
-        if (process == HistoryEvent.NEMESIS) {
-            return event(index, process, HistoryEvent.Type.INFO, matcher.group(3), value, error);
-        }
-        if (type == HistoryEvent.Type.INVOKE) {
-            openValues.put(process, value);
+            doubtful.clear();
+            logged = true;
+            interrupted = false;
+            operation(line, head);
+        } else if (ended) {
+            remarks.count(REPEATED, line.number(), 1);
+        } else if (logged && interrupted) {
+            doubtful.add(line);
         } else {
-            Value asked = openValues.getOrDefault(process, Value.NIL);
-            openValues.remove(process);
-            if (type != HistoryEvent.Type.OK && given.startsWith(":")) {
-                error = given.substring(1);
-                value = asked;
-            }
+            operation(line, head);
         }
-        return event(index, process, type, matcher.group(3), value, error);
     }
 
-    private static HistoryEvent event(
-            long index,
-            long process,
-            HistoryEvent.Type type,
-            String f,
-            Value value,
-            @Nullable String error) {
-        return new HistoryEvent(
-                index, index * 1_000_000, process, type, f, Value.NIL, value, null, error, 0, 0);
+    private void other(Line line) throws HistoryFormatException {
+        if (!ended && head(MEANT, line.text()).find()) {
+            throw error(
+                    line,
+                    "an operation was expected: process, :invoke|:ok|:fail|:info, function, value;"
+                            + " only the name of Jepsen's logger may come before the process");
+        }
+        ended |= events.eventCount() > 0 && head(END, line.text()).find();
+        interrupted = true;
+        namesJepsen = namesJepsen || line.text().contains("jepsen.");
+        remarks.count(OTHER, line.number(), 1);
     }
 
-    private static long process(String file, long lineNumber, Matcher matcher)
-            throws HistoryFormatException {
-        String text = matcher.group(1);
-        if (text.equals(":nemesis")) {
-            return HistoryEvent.NEMESIS;
+    private HistoryFormatException error(Line line, String problem) {
+        return new HistoryFormatException(file, line.number(), 1, problem);
+    }
+
+    private void operation(Line line, Matcher head) throws HistoryFormatException {
+        Matcher hint = HINT.matcher(line.text()).region(head.end(), line.text().length());
+        String text = hint.find() ? line.text().substring(0, hint.start()) : line.text();
+        var in = new Cursor(file, text, line.number());
+        in.requireUtf8();
+        in.moveTo(head.start(2));
+        Value process = Edn.value(in);
+        Type type = Type.valueOf(head.group(3).toUpperCase(Locale.ROOT));
+        boolean hasResult =
+                !JepsenEvents.isNemesis(process) && (type == Type.INVOKE || type == Type.OK);
+        int from = head.end();
+        in.moveTo(from);
+        Value value = hasResult ? value(in) : valueOrNull(in);
+        Value asked = events.asked(process);
+        boolean isError =
+                value == null
+                        || (!hasResult
+                                && asked != null
+                                && !value.equals(asked)
+                                && (value instanceof Value.Text || text.startsWith("[:", from)));
+        String rest = text.substring(isError ? from : in.position()).strip();
+        if (type == Type.INVOKE && hasResult && !rest.isEmpty()) {
+            throw in.error("text follows the value; write a key and a value as [key value]");
         }
+        events.add(
+                in,
+                head.start(2),
+                new JepsenEvents.Raw(
+                        type,
+                        process,
+                        head.group(4),
+                        Value.NIL,
+                        isError ? null : value,
+                        text.startsWith("#{", from),
+                        rest.isEmpty() ? null : rest.substring(rest.startsWith(":") ? 1 : 0),
+                        null,
+                        null));
+    }
+
+    private static Value value(Cursor in) throws HistoryFormatException {
+        return in.atEnd() ? Value.NIL : Edn.value(in);
+    }
+
+    /** Reads a value that no verdict depends on. Jepsen prints errors without quotes. */
+    private static @Nullable Value valueOrNull(Cursor in) {
         try {
-            long process = Long.parseLong(text);
-            if (process >= 0) {
-                return process;
-            }
-        } catch (NumberFormatException e) {
-            // Not a number: report the error below.
+            return value(in);
+        } catch (HistoryFormatException e) {
+            return null;
         }
-        throw new HistoryFormatException(
-                file,
-                lineNumber,
-                matcher.start(1) + 1L,
-                "a process number or :nemesis was expected, not " + text);
     }
 
     static String write(History history) {
@@ -167,9 +222,10 @@ final class JepsenLog {
             if (!nemesis && event.error() != null && !event.refusedCas()) {
                 out.append(':').append(event.error().replaceAll("[^A-Za-z0-9_.-]+", "-"));
             } else {
-                EdnHistory.write(
+                Edn.write(
                         out,
                         pairs && !nemesis ? Value.of(event.key(), event.value()) : event.value());
+                out.append(event.refusedCas() ? "\t:" + HistoryEvent.COMPARE_FAILED : "");
             }
             out.append('\n');
         }

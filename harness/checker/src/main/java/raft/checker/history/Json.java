@@ -1,5 +1,7 @@
 package raft.checker.history;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -121,6 +123,44 @@ final class Json {
             return c == ',';
         }
         throw in.error("',' or '" + close + "' was expected, not " + in.here());
+    }
+
+    /** Reads the object at the cursor. */
+    interface ObjectReader {
+        void read() throws HistoryFormatException;
+    }
+
+    /** Reads a whole file of objects. They follow each other, or are all in one list. */
+    static void eachObject(Cursor in, ObjectReader reader) throws HistoryFormatException {
+        skipSpace(in);
+        boolean list = in.peek() == '[';
+        if (list) {
+            in.next();
+            skipSpace(in);
+        }
+        boolean more = list ? in.peek() != ']' : !in.atEnd();
+        if (list && !more) {
+            in.next();
+        }
+        while (more) {
+            in.forget();
+            skipSpace(in);
+            if (in.peek() != '{') {
+                throw in.error("an operation was expected, not " + in.here());
+            }
+            reader.read();
+            skipSpace(in);
+            more = list ? more(in, ']') : !in.atEnd();
+        }
+        skipSpace(in);
+        if (!in.atEnd()) {
+            throw in.error("text follows the list of operations; put all operations into one list");
+        }
+    }
+
+    /** Returns the elements of a list; none for any other value. */
+    static List<Value> elements(@Nullable Value value) {
+        return value instanceof Value.Seq(List<Value> values) ? values : List.of();
     }
 
     static void write(StringBuilder out, Value value) {

@@ -28,6 +28,16 @@ final class KeyPairs {
         return pair;
     }
 
+    /** Returns the key and the value of an event. A cas may also have the form [key old new]. */
+    static @Nullable List<Value> of(HistoryEvent event) {
+        if (event.value() instanceof Value.Seq(List<Value> three)
+                && three.size() == 3
+                && event.f().equals("cas")) {
+            return List.of(three.getFirst(), new Value.Seq(three.subList(1, 3)));
+        }
+        return of(event.value());
+    }
+
     /**
      * Returns whether all events of clients have keys, so that all values can be written as pairs.
      */
@@ -47,25 +57,17 @@ final class KeyPairs {
         if (e.process() == HistoryEvent.NEMESIS) {
             return e;
         }
-        List<Value> pair = of(e.value());
+        List<Value> pair = of(e);
         boolean asks = e.type() == HistoryEvent.Type.INVOKE;
-        Value asked = asks ? null : openKeys.get(e.process());
+        Value asked = asks ? null : openKeys.remove(e.process());
         boolean whole = pair != null && (asked == null || pair.getFirst().equals(asked));
         Value key = whole && pair != null ? pair.getFirst() : asked;
         if (asks && key != null) {
             openKeys.put(e.process(), key);
         }
-        return new HistoryEvent(
-                e.index(),
-                e.timeNanos(),
-                e.process(),
-                e.type(),
+        return e.as(
                 e.f(),
                 key == null ? Value.NIL : key,
-                whole && pair != null ? pair.get(1) : e.value(),
-                null,
-                e.error(),
-                0,
-                0);
+                whole && pair != null ? pair.get(1) : e.value());
     }
 }

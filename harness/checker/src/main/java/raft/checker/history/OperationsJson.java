@@ -2,9 +2,9 @@ package raft.checker.history;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,24 +12,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reads and writes Porcupine's operations, as a JSON list or one object per line:
+ * Reads and writes Porcupine's operations, as a JSON list or one object after the other:
  *
- * <pre>{"clientId": 0, "call": 10, "return": 25,
- *  "input": {"op": "put", "key": "x", "value": "1"}, "output": {"value": "1", "ok": true}}</pre>
+ * <pre>{"clientId": 0, "call": 10, "return": 25, "input": {…}, "output": {…}}</pre>
  *
- * <p>Field names are not case-sensitive. The outcome of an operation is unknown if "return" is
- * missing, null or negative, or if the output has "unknown": true.
- *
- * <p>The input may also be {@code {"op": "cas", "expected": 1, "new": 2}}, or have the fields
- * {@code f} and {@code value} of the lab's own format. A result that is not an object may be given
- * directly, as in {@code "output": 1}. A cas whose output has {@code "ok": false} did not find the
- * expected value. An acquire or release with that output had no effect.
+ * <p>The outcome of an operation is unknown if "return" is missing, null, negative or the largest
+ * number. Porcupine's events ({@code {"Kind": false, "Value": {…}, "Id": 7}}) can be read too.
+ * {@link PorcupineRequests} and {@link EtcdRequests} know what inputs and outputs mean.
  */
 final class OperationsJson {
-    private static final List<String> NUMBERED_KV = List.of("get", "put", "append");
-    private static final List<String> NUMBERED_REGISTER = List.of("read", "write", "cas");
-    private static final Set<String> LOCKING = Set.of("acquire", "release");
-
     /**
      * Sorts by time. At equal times, calls come before returns, so that their operations count as
      * concurrent.
@@ -39,114 +30,161 @@ final class OperationsJson {
                     .thenComparing(e -> e.type() != HistoryEvent.Type.INVOKE)
                     .thenComparingLong(HistoryEvent::process);
 
-    private final Cursor in;
+    /** A call event that waits for its return event. */
+    private record Call(long time, JsonObject event, HistoryFormatException unanswered) {}
+
+    private final Remarks remarks;
     private final Consumer<HistoryEvent> events;
+    private final UnknownFields unknownFields = UnknownFields.ofJson();
+    private final PorcupineRequests porcupine;
+    private final EtcdRequests etcd;
 
     /** Maps each "clientId" to the process that its lock operations share. */
     private final Map<Value, Long> lockProcesses = new HashMap<>();
 
+    private final Map<Value, Call> calls = new LinkedHashMap<>();
+    private @Nullable HistoryFormatException noReturns;
+    private boolean returns;
+    private long operationCount;
+    private long eventCount;
+
     /**
      * @param events receives the events in the order of the file, not sorted by time
      */
-    OperationsJson(Cursor in, Consumer<HistoryEvent> events) {
-        this.in = in;
+    OperationsJson(Reading reading, Remarks remarks, Consumer<HistoryEvent> events) {
+        this.remarks = remarks;
         this.events = events;
+        porcupine = new PorcupineRequests(reading, remarks, unknownFields);
+        etcd = new EtcdRequests(remarks);
     }
 
-    void read() throws HistoryFormatException {
-        Json.skipSpace(in);
-        boolean list = in.peek() == '[';
-        if (list) {
-            in.next();
-            Json.skipSpace(in);
-        }
-        long number = 0;
-        boolean more = list ? in.peek() != ']' : !in.atEnd();
-        while (more) {
-            in.forget();
-            operation(number++);
-            if (list) {
-                more = Json.more(in, ']');
-            } else {
-                Json.skipSpace(in);
-                more = !in.atEnd();
+    /** Reads one of the history's files. */
+    void read(Cursor in) throws HistoryFormatException {
+        Json.eachObject(
+                in,
+                () -> {
+                    int at = in.position();
+                    JsonObject object = JsonObject.read(in);
+                    if (object.peek("kind") != null && object.peek("input") == null) {
+                        event(in, at, object);
+                    } else {
+                        operation(in, at, object);
+                    }
+                });
+        for (Call call : calls.values()) {
+            try {
+                add(in, 0, call.event(), call.event().object("value"), null, call.time(), -1);
+            } catch (HistoryFormatException e) {
+                // The call's text has been dropped, so the position of this error is wrong.
+                throw call.unanswered();
             }
         }
+        calls.clear();
     }
 
-    /** Returns the event with another index. */
-    static HistoryEvent renumbered(HistoryEvent e, long index) {
-        return new HistoryEvent(
-                index,
-                e.timeNanos(),
-                e.process(),
-                e.type(),
-                e.f(),
-                e.key(),
-                e.value(),
-                null,
-                e.error(),
-                0,
-                0);
+    /** Checks what only the whole history shows. */
+    void end() throws HistoryFormatException {
+        if (!returns && noReturns != null) {
+            throw noReturns;
+        }
+        unknownFields.end(remarks);
+        etcd.end();
     }
 
-    private void operation(long number) throws HistoryFormatException {
-        Json.skipSpace(in);
-        int at = in.position();
-        if (in.peek() != '{') {
-            throw in.error("an operation was expected, not " + in.here());
-        }
-        List<Value> map = new ArrayList<>();
-        // The parser returns a Seq for both objects and lists, so look at the output's first
-        // character.
-        boolean outputIsObject = false;
-        for (boolean more = Json.open(in); more; more = Json.more(in, '}')) {
-            String name = Json.name(in);
-            outputIsObject |= name.equalsIgnoreCase("output") && in.peek() == '{';
-            map.add(Value.of(Value.of(name), Json.value(in)));
-        }
-        Value input = field(map, "input");
-        Value output = orNil(field(map, "output"));
-        if (input == null) {
+    private void operation(Cursor in, int at, JsonObject operation) throws HistoryFormatException {
+        if (operation.peek("input") == null) {
             throw in.errorAt(at, "this operation has no \"input\"");
         }
-        long call = time(at, map, "call", -1);
-        long end = time(at, map, "return", -1);
+        long call = time(in, at, operation, "call");
+        long end = time(in, at, operation, "return");
         if (call < 0) {
             throw in.errorAt(at, "this operation has no \"call\" time");
         }
         if (end >= 0 && end < call) {
             throw in.errorAt(at, "this operation returns before it is called");
         }
-        List<Value> asked = pairs(input);
-        List<Value> answer =
-                outputIsObject ? pairs(output) : List.of(Value.of(Value.of("value"), output));
-        String f = function(at, asked);
-        long process = process(at, number, f, map);
-        Value key = orNil(field(asked, "key"));
-        Value argument = argument(f, asked);
-        events.accept(event(call, process, HistoryEvent.Type.INVOKE, f, key, argument, null));
-        if (end < 0) {
+        JsonObject input = operation.object("input");
+        JsonObject output = operation.object("output");
+        add(in, at, operation, input, end < 0 || end == Long.MAX_VALUE ? null : output, call, end);
+        for (String needed : List.of("return", "output")) {
+            if (operation.peek(needed) == null) {
+                unknownFields.missing(in, at, needed, operation.rest());
+            }
+        }
+        returns |= operation.peek("return") != null;
+        if (!returns && noReturns == null && operation.peek("output") != null) {
+            noReturns =
+                    in.errorAt(
+                            at,
+                            "no operation has a \"return\" time; add the times at which they"
+                                    + " ended");
+        }
+    }
+
+    private void event(Cursor in, int at, JsonObject event) throws HistoryFormatException {
+        Value id = event.takeOrNil("id");
+        String kind = Value.plain(event.takeOrNil("kind")).toLowerCase(Locale.ROOT);
+        long time = eventCount++;
+        if (Set.of("false", "0", "call").contains(kind)) {
+            var call =
+                    new Call(
+                            time,
+                            event,
+                            in.errorAt(at, "the \"Value\" of this call is not a known input"));
+            if (calls.put(id, call) != null) {
+                throw in.errorAt(
+                        at, "the call with \"Id\" " + Value.shown(id) + " has not returned yet");
+            }
             return;
         }
-        boolean denied = isFalse(outputIsObject ? field(answer, "ok") : output);
-        boolean refused = denied && f.equals("cas");
-        var type =
-                isTrue(field(answer, "unknown"))
-                        ? HistoryEvent.Type.INFO
-                        : refused || (denied && LOCKING.contains(f))
-                                ? HistoryEvent.Type.FAIL
-                                : HistoryEvent.Type.OK;
-        Value value = type == HistoryEvent.Type.OK ? result(at, f, argument, answer) : argument;
+        if (!Set.of("true", "1", "return").contains(kind)) {
+            throw in.errorAt(at, "\"Kind\" must be false for a call or true for a return");
+        }
+        Call call = calls.remove(id);
+        if (call == null) {
+            throw in.errorAt(at, "no call has the \"Id\" " + Value.shown(id) + " of this return");
+        }
+        add(
+                in,
+                at,
+                call.event(),
+                call.event().object("value"),
+                event.object("value"),
+                call.time(),
+                time);
+    }
+
+    /**
+     * @param output null if the operation never returned
+     */
+    private void add(
+            Cursor in,
+            int at,
+            JsonObject operation,
+            JsonObject input,
+            @Nullable JsonObject output,
+            long call,
+            long end)
+            throws HistoryFormatException {
+        Request request =
+                EtcdRequests.isRequest(input)
+                        ? etcd.of(in, at, input, output)
+                        : porcupine.of(in, at, operation, input, output);
+        long process = process(in, at, request.f(), operation.takeOrNil("clientId"));
+        operation.take("metadata");
+        unknownFields.ignore(operation.rest());
         events.accept(
-                event(
-                        end,
-                        process,
-                        type,
-                        f,
-                        key,
-                        value,
-                        refused ? HistoryEvent.COMPARE_FAILED : null));
+                event(call, process, HistoryEvent.Type.INVOKE, request, request.argument(), null));
+        if (output != null) {
+            events.accept(
+                    event(
+                            end,
+                            process,
+                            request.outcome(),
+                            request,
+                            request.result(),
+                            request.error()));
+        }
     }
 
     /**
@@ -155,12 +193,11 @@ final class OperationsJson {
      * its own. Only the lock operations of a client share one process, because a lock must know its
      * holder. The checker refuses the history if these lock operations overlap.
      */
-    private long process(int at, long number, String f, List<Value> operation)
-            throws HistoryFormatException {
-        if (!LOCKING.contains(f)) {
+    private long process(Cursor in, int at, String f, Value client) throws HistoryFormatException {
+        long number = operationCount++;
+        if (!PorcupineRequests.isLocking(f)) {
             return number;
         }
-        Value client = orNil(field(operation, "clientId"));
         if (client instanceof Value.Nil) {
             throw in.errorAt(
                     at, "this " + f + " has no \"clientId\", so the lock's holder is unknown");
@@ -172,118 +209,24 @@ final class OperationsJson {
             long nanos,
             long process,
             HistoryEvent.Type type,
-            String f,
-            Value key,
+            Request request,
             Value value,
             @Nullable String error) {
-        return new HistoryEvent(0, nanos, process, type, f, key, value, null, error, 0, 0);
+        return new HistoryEvent(
+                0, nanos, process, type, request.f(), request.key(), value, null, error, 0, 0);
     }
 
-    /** Returns the value of a successful operation's completion, as the models expect it. */
-    private Value result(int at, String f, Value argument, List<Value> answer)
+    /** Returns a time, or -1 if the operation has none. */
+    private static long time(Cursor in, int at, JsonObject operation, String name)
             throws HistoryFormatException {
-        return switch (f) {
-            case "read", "lease-read", "stale-read", "keys", "get", "dequeue", "acquire", "echo" ->
-                    answered(at, answer);
-            case "increment" -> {
-                Value total = answered(at, answer);
-                yield argument instanceof Value.Int && total instanceof Value.Int
-                        ? Value.of(argument, total)
-                        : total;
-            }
-            // A versioned register answers [new version, value].
-            case "write" ->
-                    argument instanceof Value.Seq
-                                    && field(answer, "value") instanceof Value.Seq versioned
-                            ? versioned
-                            : argument;
-            default -> argument;
+        return switch (operation.takeOrNil(name)) {
+            case Value.Nil ignored -> -1;
+            case Value.Int(long number) -> number;
+            case Value other ->
+                    throw in.errorAt(
+                            at,
+                            "\"" + name + "\" must be a whole number, not " + Value.shown(other));
         };
-    }
-
-    private Value answered(int at, List<Value> answer) throws HistoryFormatException {
-        // A missing "value" means nil, because Go may omit an empty value. But refuse an output
-        // that has only unrecognized fields, because one of them may hold the result.
-        if (!answer.isEmpty() && first(answer, "value", "exists", "ok", "unknown") == null) {
-            throw in.errorAt(
-                    at, "the output is an object without \"value\"; write {\"value\": RESULT}");
-        }
-        return isFalse(field(answer, "exists")) ? Value.NIL : orNil(field(answer, "value"));
-    }
-
-    private String function(int at, List<Value> input) throws HistoryFormatException {
-        Value f = field(input, "f");
-        Value op = f == null ? field(input, "op") : f;
-        if (op instanceof Value.Text(String text)) {
-            return text.toLowerCase(Locale.ROOT);
-        }
-        if (op instanceof Value.Int(long number) && number >= 0 && number <= 2) {
-            boolean register = field(input, "arg1") != null;
-            return (register ? NUMBERED_REGISTER : NUMBERED_KV).get((int) number);
-        }
-        throw in.errorAt(at, "the input needs an \"op\" that names the operation, such as \"get\"");
-    }
-
-    private static Value argument(String f, List<Value> input) {
-        Value expected = first(input, "expected", "old", "from", "arg1");
-        Value changed = first(input, "new", "to", "arg2");
-        if (f.equals("cas") && expected != null && changed != null) {
-            return Value.of(expected, changed);
-        }
-        if (f.equals("read") || f.equals("get")) {
-            return Value.NIL;
-        }
-        return orNil(first(input, "value", "arg1"));
-    }
-
-    private static @Nullable Value first(List<Value> map, String... names) {
-        for (String name : names) {
-            Value value = field(map, name);
-            if (value != null) {
-                return value;
-            }
-        }
-        return null;
-    }
-
-    private long time(int at, List<Value> map, String name, long otherwise)
-            throws HistoryFormatException {
-        Value value = field(map, name);
-        if (value == null || value instanceof Value.Nil) {
-            return otherwise;
-        }
-        if (value instanceof Value.Int(long number)) {
-            return number;
-        }
-        throw in.errorAt(at, "\"" + name + "\" must be a whole number, not " + value);
-    }
-
-    private static boolean isTrue(@Nullable Value value) {
-        return value instanceof Value.Bool(boolean truth) && truth;
-    }
-
-    private static boolean isFalse(@Nullable Value value) {
-        return value instanceof Value.Bool(boolean truth) && !truth;
-    }
-
-    private static Value orNil(@Nullable Value value) {
-        return value == null ? Value.NIL : value;
-    }
-
-    private static @Nullable Value field(List<Value> map, String name) {
-        for (Value pair : map) {
-            if (pair instanceof Value.Seq(List<Value> entry)
-                    && entry.size() == 2
-                    && entry.getFirst() instanceof Value.Text(String text)
-                    && text.equalsIgnoreCase(name)) {
-                return entry.get(1);
-            }
-        }
-        return null;
-    }
-
-    private static List<Value> pairs(Value value) {
-        return value instanceof Value.Seq(List<Value> pairs) ? pairs : List.of();
     }
 
     static String write(History history) {
@@ -332,7 +275,9 @@ final class OperationsJson {
             out.append(",\"key\":");
             Json.write(out, call.key());
         }
-        if (call.f().equals("cas") && call.value() instanceof Value.Seq(List<Value> pair)) {
+        if (call.f().equals("cas")
+                && call.value() instanceof Value.Seq(List<Value> pair)
+                && pair.size() == 2) {
             out.append(",\"expected\":");
             Json.write(out, pair.get(0));
             out.append(",\"new\":");

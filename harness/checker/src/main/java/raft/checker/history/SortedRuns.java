@@ -113,7 +113,7 @@ final class SortedRuns implements Closeable {
             earliest.addAll(heads);
             long index = 0;
             for (Head head = earliest.poll(); head != null; head = earliest.poll()) {
-                events.accept(OperationsJson.renumbered(head.event(), index++));
+                events.accept(head.event().at(index++, head.event().timeNanos()));
                 if (head.next()) {
                     earliest.add(head);
                 }

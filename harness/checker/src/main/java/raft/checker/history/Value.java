@@ -55,10 +55,60 @@ public sealed interface Value {
         return shortened(value.toString());
     }
 
+    /** Returns a text of the user as {@link #shown} does: shortened and {@link #printable}. */
     static String shortened(String text) {
-        return text.length() <= SHOWN_MOST
-                ? text
-                : text.substring(0, SHOWN_MOST) + "… (" + text.length() + " characters)";
+        return printable(
+                text.length() <= SHOWN_MOST
+                        ? text
+                        : text.substring(0, SHOWN_MOST) + "… (" + text.length() + " characters)");
+    }
+
+    /** Writes control characters as JSON does. Otherwise a terminal would obey them. */
+    static String printable(String text) {
+        if (text.chars().noneMatch(Value::isControl)) {
+            return text;
+        }
+        var out = new StringBuilder();
+        text.chars()
+                .forEach(c -> out.append(isControl(c) ? "\\u%04x".formatted(c) : (char) c + ""));
+        return out.toString();
+    }
+
+    /** Returns whether a character controls the terminal or the direction of the text. */
+    static boolean isControl(int c) {
+        return Character.isISOControl(c)
+                || (c >= 0x202a && c <= 0x202e)
+                || (c >= 0x2066 && c <= 0x2069);
+    }
+
+    /** Returns a text without its quotes, and any other value as {@code toString} does. */
+    static String plain(Value value) {
+        return value instanceof Text(String text) ? text : value.toString();
+    }
+
+    /**
+     * Reads a value that a user typed, as EDN or JSON. A word without quotes is a text.
+     *
+     * @throws IllegalArgumentException if the text is not one value
+     */
+    static Value parse(String typed) {
+        if (typed.isEmpty() || typed.equals("null")) {
+            return typed.isEmpty() ? of("") : NIL;
+        }
+        try {
+            var in = new Cursor("", typed, 1);
+            Value value = typed.startsWith("{\"") ? Json.value(in) : Edn.value(in);
+            Edn.skipSpace(in);
+            if (in.atEnd()) {
+                return value;
+            }
+        } catch (HistoryFormatException e) {
+            // The error below names the remedy.
+        }
+        throw new IllegalArgumentException(
+                "'"
+                        + shortened(typed)
+                        + "' is not a value; write, for example, 0, '\"a b\"' or '[1 2]'");
     }
 
     static Value of(long number) {

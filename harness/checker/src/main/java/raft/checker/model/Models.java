@@ -95,6 +95,22 @@ public final class Models {
                     .withShape(Model.Shape.LOCK);
 
     /**
+     * acquire, release. This is the mutex of Knossos. It has no owner, so any process may release
+     * it, and it is not reentrant.
+     */
+    public static final Model MUTEX =
+            Model.of("mutex", "free", Models::mutex).withParts(Operation::key);
+
+    /**
+     * The key-value server of MIT's course 6.5840: get → [version or nil, text], cas [expected
+     * version, new text]. Each key starts with version 0 and the empty text.
+     */
+    public static final Model VERSIONED_KEY_VALUE =
+            Model.of("versioned-key-value", new Versioned(0, Value.of("")), Models::versionedText)
+                    .withPure(Models::readsOnly)
+                    .withParts(Operation::key);
+
+    /**
      * A register that counts its writes. The operations carry a version, which is nil if it is
      * unknown: read → [version, value], write [nil, value] → [new version, value], cas [old version
      * or nil, [expected, new]]. Initially [0, nil].
@@ -116,7 +132,7 @@ public final class Models {
     /** The whole key-value store of the lab's own node. */
     public static final Model STORE = StoreModel.MODEL;
 
-    private static final Map<Model, Set<String>> FUNCTIONS = new HashMap<>();
+    private static final Map<String, Set<String>> FUNCTIONS = new HashMap<>();
     private static final Map<String, Model> NAMED = new TreeMap<>();
 
     static {
@@ -130,20 +146,21 @@ public final class Models {
         add(UNORDERED_QUEUE, "enqueue", "dequeue");
         add(LOCK, "acquire", "release");
         add(VERSIONED_REGISTER, "read", "write", "cas");
+        add(MUTEX, "acquire", "release");
+        add(VERSIONED_KEY_VALUE, "get", "cas");
         add(ECHO, "echo");
         add(STORE, StoreModel.FUNCTIONS);
         NAMED.put("etcd-register", CAS_REGISTER);
         NAMED.put("kv", KEY_VALUE);
         NAMED.put("kv-reg", KEY_VALUE);
         NAMED.put("fifo-queue", FIFO_QUEUE);
-        NAMED.put("mutex", LOCK);
     }
 
     private Models() {}
 
     private static void add(Model model, String... functions) {
         NAMED.put(model.name(), model);
-        FUNCTIONS.put(model, Set.of(functions));
+        FUNCTIONS.put(model.name(), Set.of(functions));
     }
 
     /** Returns all names that {@link #named} accepts, sorted. */
@@ -173,13 +190,87 @@ public final class Models {
      * Always true for models that are not in this class.
      */
     public static boolean knows(Model model, String f) {
-        Set<String> functions = FUNCTIONS.get(model);
-        return functions == null || functions.contains(f);
+        Set<String> functions = functionsOf(model);
+        return functions.isEmpty() || functions.contains(f);
+    }
+
+    private static Set<String> functionsOf(Model model) {
+        Model own = NAMED.get(model.name());
+        return own != null && own.step().equals(model.step())
+                ? FUNCTIONS.getOrDefault(model.name(), Set.of())
+                : Set.of();
+    }
+
+    /**
+     * Returns what the argument of an operation should look like if it does not fit a model of this
+     * class; otherwise null. The model would read such an argument as something else.
+     */
+    public static @Nullable String misfit(Model model, String f, Value argument) {
+        if (f.equals("cas")) {
+            boolean pair = isPair(argument);
+            if (model.step().equals(VERSIONED_REGISTER.step())) {
+                return pair && isPair(Operation.element(argument, 1))
+                        ? null
+                        : "[version [expected new]]";
+            }
+            return pair || functionsOf(model).isEmpty() || model.equals(STORE)
+                    ? null
+                    : "[expected new]";
+        }
+        boolean adds = model.shape() == Model.Shape.COUNTER && !f.equals("read");
+        return adds && !(argument instanceof Value.Int || argument instanceof Value.Nil)
+                ? "a whole number"
+                : null;
+    }
+
+    private static boolean isPair(Value value) {
+        return value instanceof Value.Seq(List<Value> values) && values.size() == 2;
+    }
+
+    /** Returns whether {@link #startingWith} accepts this model. */
+    public static boolean hasInitialValue(Model model) {
+        return List.of(REGISTER, CAS_REGISTER, KEY_VALUE, VERSIONED_REGISTER).contains(model);
+    }
+
+    /**
+     * Returns a model whose registers start with another value.
+     *
+     * @param initial null to keep the model as it is
+     * @throws IllegalArgumentException if the model is not one of registers
+     */
+    public static Model startingWith(Model model, @Nullable Value initial) {
+        if (initial == null) {
+            return model;
+        }
+        if (!hasInitialValue(model)) {
+            throw new IllegalArgumentException(
+                    "the model "
+                            + model.name()
+                            + " has no initial value to set; only register,"
+                            + " cas-register, versioned-register and key-value have one");
+        }
+        Object state =
+                model.equals(VERSIONED_REGISTER)
+                        ? new Versioned(0, initial)
+                        : model.equals(KEY_VALUE) ? orEmpty(initial) : initial;
+        return new Model(
+                model.name(),
+                state,
+                model.step(),
+                model.pure(),
+                model.part(),
+                model.processMatters(),
+                model.shape());
+    }
+
+    /** Returns whether {@code weak} is known to accept every history that {@code strong} does. */
+    public static boolean allowsMore(Model weak, Model strong) {
+        return weak.equals(UNORDERED_QUEUE) && strong.equals(FIFO_QUEUE);
     }
 
     /** Returns the functions of a model in this class, sorted; empty for other models. */
     public static List<String> functions(Model model) {
-        return FUNCTIONS.getOrDefault(model, Set.of()).stream().sorted().toList();
+        return functionsOf(model).stream().sorted().toList();
     }
 
     /**
@@ -207,17 +298,13 @@ public final class Models {
         return switch (operation.f()) {
             case "read" -> operation.answered((Value) state) ? state : null;
             case "write" -> operation.argument();
-            case "cas" -> compareAndSet((Value) state, operation);
+            case "cas" ->
+                    compared(
+                            operation,
+                            state.equals(operation.argument(0)),
+                            state,
+                            operation.argument(1));
             default -> null;
-        };
-    }
-
-    private static @Nullable Object compareAndSet(Value state, Operation operation) {
-        boolean matches = state.equals(operation.argument(0));
-        return switch (operation.outcome()) {
-            case OK -> matches ? operation.argument(1) : null;
-            case REFUSED -> matches ? null : state;
-            case UNKNOWN -> matches ? operation.argument(1) : state;
         };
     }
 
@@ -238,12 +325,7 @@ public final class Models {
             case "delete" -> Value.of("");
             case "cas" -> {
                 boolean matches = orEmpty(operation.argument(0)).equals(state);
-                Value changed = orEmpty(operation.argument(1));
-                yield switch (operation.outcome()) {
-                    case OK -> matches ? changed : null;
-                    case REFUSED -> matches ? null : state;
-                    case UNKNOWN -> matches ? changed : state;
-                };
+                yield compared(operation, matches, state, orEmpty(operation.argument(1)));
             }
             default -> null;
         };
@@ -444,6 +526,35 @@ public final class Models {
         return !(named instanceof Value.Int(long given)) || given == 0 || given == token;
     }
 
+    private static @Nullable Object mutex(Object state, Operation operation) {
+        boolean acquires = operation.f().equals("acquire");
+        return state.equals(acquires ? "free" : "locked") ? (acquires ? "locked" : "free") : null;
+    }
+
+    private static @Nullable Object versionedText(Object state, Operation operation) {
+        Versioned key = (Versioned) state;
+        if (operation.f().equals("get")) {
+            boolean fits =
+                    unknownOr(Operation.element(operation.result(), 0), key.version())
+                            && key.value()
+                                    .equals(orEmpty(Operation.element(operation.result(), 1)));
+            return fits || operation.outcome() == Outcome.UNKNOWN ? key : null;
+        }
+        boolean matches = operation.argument(0).equals(Value.of(key.version()));
+        var after = new Versioned(key.version() + 1, orEmpty(operation.argument(1)));
+        return compared(operation, matches, key, after);
+    }
+
+    /** Returns the state after a cas, or null if its outcome is impossible. */
+    private static @Nullable Object compared(
+            Operation cas, boolean matches, Object before, Object after) {
+        return switch (cas.outcome()) {
+            case OK -> matches ? after : null;
+            case REFUSED -> matches ? null : before;
+            case UNKNOWN -> matches ? after : before;
+        };
+    }
+
     private record Versioned(long version, Value value) {
         @Override
         public String toString() {
@@ -484,11 +595,7 @@ public final class Models {
                         new Versioned(
                                 register.version() + 1,
                                 Operation.element(operation.argument(1), 1));
-                yield switch (operation.outcome()) {
-                    case OK -> matches ? after : null;
-                    case REFUSED -> matches ? null : register;
-                    case UNKNOWN -> matches ? after : register;
-                };
+                yield compared(operation, matches, register, after);
             }
             default -> null;
         };

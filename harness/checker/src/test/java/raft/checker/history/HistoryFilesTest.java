@@ -172,7 +172,8 @@ class HistoryFilesTest {
         int read = 0;
         for (long seed = 0; seed < MUTATED_COUNT; seed++) {
             var random = new SplittableRandom(seed);
-            HistoryFormat format = HistoryFormat.values()[(int) (seed % 4)];
+            HistoryFormat format =
+                    HistoryFormat.values()[(int) (seed % HistoryFormat.values().length)];
             Model model = seed % 8 < 4 ? Models.CAS_REGISTER : any(random);
             Path file = folder.resolve("mutated");
             Files.deleteIfExists(file);
@@ -188,7 +189,7 @@ class HistoryFilesTest {
             try {
                 History back = HistoryFormat.read(file, w -> {});
                 read++;
-                if (seed % 5 == 0) {
+                if (seed % 7 == 0) {
                     assertThat(streamed(file)).as("seed " + seed).isEqualTo(back);
                 }
                 Checker.check(back, model, Budget.DEFAULT);
@@ -196,7 +197,7 @@ class HistoryFilesTest {
                 assertThat(e.getMessage())
                         .as(format + " seed " + seed)
                         .matches("(?s)" + Pattern.quote(file.toString()) + ":\\d+:\\d+: .+");
-                if (seed % 5 == 0) {
+                if (seed % 7 == 0) {
                     assertThatThrownBy(() -> streamed(file)).hasMessage(e.getMessage());
                 }
             } catch (IllegalArgumentException e) {
@@ -354,7 +355,7 @@ class HistoryFilesTest {
         List<HistoryEvent> events = HistoryFormat.read(file, w -> {}).events();
         assertThat(events).hasSize(7);
         assertThat(events.get(4).error()).isNull();
-        assertThat(events.get(5).refusedCas()).isTrue();
+        assertThat(events.get(5).refusedCas()).isFalse();
         assertThat(events.get(6).value()).isEqualTo(Value.of(54));
     }
 
@@ -490,7 +491,7 @@ class HistoryFilesTest {
             0 :invoke :write 1
             0 :ok :write 1
             0 :invoke :cas [1 2]
-            0 :fail :cas [1 2]
+            0 :fail :cas [1 2] :compare-failed
             0 :invoke :read nil
             0 :ok :read 1
             """;
@@ -504,9 +505,11 @@ class HistoryFilesTest {
             HistoryFormat.write(file, format, history);
             assertThat(verdict(file)).as("%s", format).isInstanceOf(Verdict.Violation.class);
         }
-        String edn = "{:type :%s, :process 0, :f :%s, :value %s}\n";
+        String edn = "{:type :$1, :process 0, :f :$2, :value $3}\n";
         Files.writeString(
-                file, LOG.replaceAll("0 :(\\w+) :(\\w+) (.*)\n", edn.formatted("$1", "$2", "$3")));
+                file,
+                LOG.replace(":compare", ":error :compare")
+                        .replaceAll("0 :(\\w+) :(\\w+) (.*)\n", edn));
         assertThat(verdict(file)).isInstanceOf(Verdict.Violation.class);
     }
 
@@ -516,8 +519,7 @@ class HistoryFilesTest {
         Files.writeString(file, LOG);
         HistoryWriter.write(file, HistoryFormat.read(file, w -> {}));
         String lines = Files.readString(file);
-        Files.writeString(
-                file, lines.replace("\"fail\"", "\"fail\",\"error\":\"compare-failed: found 7\""));
+        Files.writeString(file, lines.replace("compare-failed", "compare-failed: found 7"));
         assertThat(verdict(file)).isInstanceOf(Verdict.Violation.class);
     }
 

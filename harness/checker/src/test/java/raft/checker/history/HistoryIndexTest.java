@@ -171,7 +171,7 @@ final class HistoryIndexTest {
     }
 
     private static boolean fits(HistoryIndex.Filter filter, HistoryEvent event) {
-        return (filter.key() == null || HistoryIndex.plain(event.key()).equals(filter.key()))
+        return (filter.key() == null || Value.plain(event.key()).equals(filter.key()))
                 && (filter.process() == null || filter.process() == event.process())
                 && (filter.value() == null || holds(event.value(), filter.value()))
                 && event.timeNanos() >= filter.fromNanos()
@@ -186,8 +186,8 @@ final class HistoryIndexTest {
 
     private static boolean holds(Value value, String text) {
         return value instanceof Value.Seq(List<Value> parts)
-                ? parts.stream().anyMatch(part -> HistoryIndex.plain(part).equals(text))
-                : HistoryIndex.plain(value).equals(text);
+                ? parts.stream().anyMatch(part -> Value.plain(part).equals(text))
+                : Value.plain(value).equals(text);
     }
 
     @Test

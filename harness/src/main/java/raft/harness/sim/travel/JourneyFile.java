@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.Value;
 import raft.harness.cluster.Invocation;
 import raft.harness.faults.FaultAction;
+import raft.harness.files.UserJson;
 import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.SimOptions;
 import raft.harness.sim.travel.Decision.Act;
@@ -109,7 +110,8 @@ public final class JourneyFile {
     public static boolean isOne(Path file) {
         try {
             return Files.isRegularFile(file)
-                    && JSON.readTree(Files.readAllBytes(file))
+                    && UserJson.read(file, "a saved session")
+                            .tree()
                             .path("kind")
                             .asString("")
                             .equals(KIND);
@@ -125,11 +127,10 @@ public final class JourneyFile {
      */
     public static Journey read(Path file) throws IOException {
         try {
-            Document document =
-                    JSON.treeToValue(
-                            ScenarioFile.completed(JSON.readTree(Files.readAllBytes(file))),
-                            Document.class);
-            if (document == null || document.schema != SCHEMA || !KIND.equals(document.kind)) {
+            UserJson json = UserJson.read(file, "a saved session");
+            ScenarioFile.completed(json.tree());
+            Document document = json.as(Document.class, JSON);
+            if (document.schema != SCHEMA || !KIND.equals(document.kind)) {
                 throw new IOException(file + " is not a saved session of schema " + SCHEMA);
             }
             return new Journey(
@@ -138,8 +139,6 @@ public final class JourneyFile {
                     document.decisions,
                     document.eventCount,
                     Long.parseUnsignedLong(document.digest, 16));
-        } catch (JacksonException e) {
-            throw new IOException(file + " is not a saved session: " + e.getOriginalMessage(), e);
         } catch (IllegalArgumentException | NullPointerException e) {
             throw new IOException(file + " is not a saved session: " + e.getMessage(), e);
         }

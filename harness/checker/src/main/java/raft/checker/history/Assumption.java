@@ -1,0 +1,22 @@
+package raft.checker.history;
+
+import java.util.Locale;
+
+/** What the user knows about another tool's history, but the file does not say. */
+public enum Assumption {
+    /** In Jepsen's formats, a cas that failed without an error found another value. */
+    CAS_MISMATCH,
+    /** In Jepsen's formats, a read of nil says nothing about the value, as in Knossos. */
+    NIL_UNKNOWN,
+    /** In Porcupine's format, an operation with an unclear error did not happen. */
+    ERRORS_FAILED,
+    /** In Porcupine's format, an operation with an unclear error may have happened. */
+    ERRORS_UNKNOWN,
+    /** As {@link #ERRORS_FAILED}, but a read with only {@code "ok": false} found no value. */
+    ERRORS_NOT_FOUND;
+
+    /** Returns the name that users type, for example "cas-mismatch". */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

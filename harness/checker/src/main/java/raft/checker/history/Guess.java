@@ -1,0 +1,29 @@
+package raft.checker.history;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * What a reader had to guess about a history without a header.
+ *
+ * @param model the name of the model that the operations suggest, or "" if they suggest none
+ * @param rival the name of another model that fits as well, or null
+ * @param functions the names of the clients' operations, sorted
+ * @param doubt a clause that says why a violation may only be a misreading, or null
+ * @param unclear a clause about the operations whose errors do not say whether they happened, or
+ *     null if there are none
+ * @param assumed sentences about other assumptions on which a violation may depend
+ */
+public record Guess(
+        String model,
+        @Nullable String rival,
+        List<String> functions,
+        @Nullable String doubt,
+        @Nullable String unclear,
+        List<String> assumed) {
+    public Guess {
+        functions = List.copyOf(functions);
+        assumed = List.copyOf(assumed);
+    }
+}

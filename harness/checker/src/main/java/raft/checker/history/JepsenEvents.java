@@ -1,0 +1,272 @@
+package raft.checker.history;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.history.HistoryEvent.Type;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * Gives Jepsen's operations their meaning, whether they were saved as EDN, as JSON or as log lines.
+ *
+ * <ul>
+ *   <li>A failed cas only did not happen. It says something about the value only if its error does.
+ *   <li>A process with a name is a client if it invokes operations, unless it is the nemesis.
+ *   <li>A transaction for Jepsen's checker Elle ({@code :f :txn :value [[:append k v]]}) with one
+ *       micro-operation becomes an operation on a list or a register, with a key.
+ *   <li>A drain becomes dequeues; see {@link Drains}.
+ * </ul>
+ */
+final class JepsenEvents {
+    /** Number of the first process that has a name in the file. */
+    private static final long FIRST_NAMED = 1_000_000_000;
+
+    private static final int NAMES_REPORTED = 3;
+
+    /** Error of a cas that failed without one. A cas without any error would count as refused. */
+    private static final String FAILED = "failed";
+
+    private static final Remarks.Kind MESSAGES =
+            new Remarks.Kind("skipped %s of type :info without an invocation", "event");
+    private static final Remarks.Kind OTHER_VALUES =
+            new Remarks.Kind(
+                    "used the invocation's value for %s whose completion has another value",
+                    "write");
+
+    /**
+     * One operation as the file has it.
+     *
+     * @param value null if the file has no value
+     * @param unordered whether the value is a set
+     * @param index null if the file has none
+     * @param timeNanos null if the file has none
+     */
+    record Raw(
+            Type type,
+            Value process,
+            String f,
+            Value key,
+            @Nullable Value value,
+            boolean unordered,
+            @Nullable String error,
+            @Nullable Long index,
+            @Nullable Long timeNanos) {}
+
+    private final Reading reading;
+    private final Remarks remarks;
+    private final Drains drains;
+    private final EventOrder order = new EventOrder();
+    private final Clock clock = new Clock();
+    private final Map<Long, Value> openValues = new HashMap<>();
+    private final Map<Value, Long> named = new HashMap<>();
+    private long eventCount;
+
+    JepsenEvents(Reading reading, Remarks remarks, Consumer<HistoryEvent> events) {
+        this.reading = reading;
+        this.remarks = remarks;
+        drains = new Drains(remarks, events);
+    }
+
+    /** Returns the type of this name, or null if there is none. */
+    static @Nullable Type type(String name) {
+        return switch (name) {
+            case "invoke" -> Type.INVOKE;
+            case "ok" -> Type.OK;
+            case "fail" -> Type.FAIL;
+            case "info" -> Type.INFO;
+            default -> null;
+        };
+    }
+
+    static boolean isNemesis(Value process) {
+        return process instanceof Value.Text(String name)
+                && (name.startsWith("nemesis") || name.startsWith(":nemesis"));
+    }
+
+    long eventCount() {
+        return eventCount;
+    }
+
+    /** Returns the value of the open invocation of a process, or null if it has none. */
+    @Nullable Value asked(Value process) {
+        return openValues.get(
+                process instanceof Value.Int(long number) ? (Long) number : named.get(process));
+    }
+
+    /** Takes the next operation of the file and returns it as an event. */
+    HistoryEvent add(Cursor in, int at, Raw raw) throws HistoryFormatException {
+        long process = process(in, at, raw);
+        Value value = raw.value() == null ? Value.NIL : raw.value();
+        boolean client = process != HistoryEvent.NEMESIS;
+        boolean message = client && raw.type() == Type.INFO && !openValues.containsKey(process);
+        if (client && raw.type() == Type.INVOKE) {
+            openValues.put(process, value);
+        } else if (client) {
+            value = completed(in, at, raw, openValues.remove(process));
+        }
+        var event =
+                new HistoryEvent(
+                        raw.index() == null ? eventCount : raw.index(),
+                        clock.time(in, at, client, raw.timeNanos()),
+                        process,
+                        client ? raw.type() : Type.INFO,
+                        raw.f(),
+                        raw.key(),
+                        value,
+                        null,
+                        client ? error(raw) : raw.error(),
+                        0,
+                        0);
+        eventCount++;
+        if (message) {
+            remarks.count(MESSAGES, in, at);
+            return event;
+        }
+        order.checked(in, at, event);
+        if (client && raw.f().equals("drain") && !reading.ownModel()) {
+            drains.drain(in, at, event, raw.unordered());
+        } else {
+            drains.other(client && raw.f().equals("txn") ? single(in, at, event) : event);
+        }
+        return event;
+    }
+
+    /** Checks what only the whole file shows. */
+    void end() throws HistoryFormatException {
+        clock.end();
+        drains.end();
+    }
+
+    private long process(Cursor in, int at, Raw raw) throws HistoryFormatException {
+        Value process = raw.process();
+        if (process instanceof Value.Int(long number) && number >= 0) {
+            return number;
+        }
+        if (isNemesis(process) || (raw.type() == Type.INFO && asked(process) == null)) {
+            return HistoryEvent.NEMESIS;
+        }
+        if (!(process instanceof Value.Text(String name)) || name.isEmpty()) {
+            throw in.errorAt(
+                    at, "the process must be a number ≥ 0 or a name, not " + Value.shown(process));
+        }
+        Long known = named.get(process);
+        if (known != null) {
+            return known;
+        }
+        long number = FIRST_NAMED + named.size();
+        named.put(process, number);
+        if (named.size() <= NAMES_REPORTED) {
+            remarks.warn("the client " + Value.shown(process) + " is shown as process " + number);
+        }
+        return number;
+    }
+
+    /** Returns the value of a completion. Only a success can have another than its invocation. */
+    private Value completed(Cursor in, int at, Raw raw, @Nullable Value asked)
+            throws HistoryFormatException {
+        Value given = raw.value();
+        if (given == null || (raw.type() != Type.OK && asked != null)) {
+            return Objects.requireNonNullElse(asked, Value.NIL);
+        }
+        if (asked == null
+                || reading.ownModel()
+                || given instanceof Value.Nil
+                || given.equals(asked)
+                || !(UnknownFields.writes(raw.f()) || raw.f().equals("add"))) {
+            return given;
+        }
+        List<Value> pair = KeyPairs.of(asked);
+        if (asked instanceof Value.Nil || (pair != null && pair.get(1) instanceof Value.Nil)) {
+            throw in.errorAt(
+                    at,
+                    "this %s was invoked with nil but completes with %s; record the value in the invocation too"
+                            .formatted(raw.f(), Value.shown(given)));
+        }
+        // A versioned register answers a write with the new version.
+        if (!(asked instanceof Value.Seq)) {
+            remarks.count(OTHER_VALUES, in, at);
+        }
+        return given;
+    }
+
+    private @Nullable String error(Raw raw) {
+        String error = raw.error();
+        if (raw.type() != Type.FAIL || !raw.f().equals("cas")) {
+            return error;
+        }
+        if (error == null) {
+            return reading.assumes(Assumption.CAS_MISMATCH) ? HistoryEvent.COMPARE_FAILED : FAILED;
+        }
+        return ErrorWords.of(error) == ErrorWords.MISMATCH ? ErrorWords.refusal(error) : error;
+    }
+
+    /** Returns whether a value is a list of micro-operations such as [:append 1 2]. */
+    static boolean isTransaction(@Nullable Value value) {
+        return value instanceof Value.Seq(List<Value> all)
+                && !all.isEmpty()
+                && all.getFirst() instanceof Value.Seq(List<Value> one)
+                && one.size() >= 2
+                && one.getFirst() instanceof Value.Text;
+    }
+
+    /** Turns a transaction of one micro-operation into an operation on a list or a register. */
+    private static HistoryEvent single(Cursor in, int at, HistoryEvent event)
+            throws HistoryFormatException {
+        List<Value> all = isTransaction(event.value()) ? Json.elements(event.value()) : List.of();
+        List<Value> one = all.size() == 1 ? Json.elements(all.getFirst()) : List.of(Value.NIL);
+        String f =
+                switch (one.getFirst() instanceof Value.Text(String kind) ? kind : "") {
+                    case "r", "read" -> "read";
+                    case "w", "write" -> "write";
+                    case "append" -> "append";
+                    default ->
+                            throw in.errorAt(
+                                    at,
+                                    "this transaction is not a single append, read or write; record"
+                                            + " with ':max-txn-length 1', or check transactions"
+                                            + " with Elle");
+                };
+        boolean asks = f.equals("read") && event.type() != Type.OK;
+        return event.as(f, one.get(1), asks || one.size() < 3 ? Value.NIL : one.get(2));
+    }
+
+    /**
+     * The times of the events. Jepsen's threads read the clock before they record an event, so
+     * times can go back a little; the order of the file is right anyway. But a file that lists one
+     * client after the other is in no useful order.
+     */
+    private final class Clock {
+        private long latestNanos;
+        private long firstNanos = Long.MAX_VALUE;
+        private long lastNanos = Long.MIN_VALUE;
+        private long furthestBack;
+        private @Nullable HistoryFormatException jump;
+
+        long time(Cursor in, int at, boolean client, @Nullable Long given) {
+            if (given != null && client) {
+                if (given < lastNanos && lastNanos - given > furthestBack) {
+                    furthestBack = lastNanos - given;
+                    jump =
+                            in.errorAt(
+                                    at,
+                                    "the time jumps back from %d to %d; sort the events by time"
+                                            .formatted(lastNanos, given));
+                }
+                firstNanos = Math.min(firstNanos, given);
+                lastNanos = Math.max(lastNanos, given);
+            }
+            latestNanos = Math.max(latestNanos, given == null ? eventCount * 1_000_000L : given);
+            return latestNanos;
+        }
+
+        void end() throws HistoryFormatException {
+            if (jump != null && furthestBack > (lastNanos - firstNanos) / 4) {
+                throw jump;
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package raft.checker.history;
+
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * How to read the parts of another tool's history that can have more than one meaning.
+ *
+ * @param ownModel whether the user's own model will judge the history. Such a model defines what
+ *     its operations mean, so the reader does not rewrite or refuse them
+ */
+public record Reading(Set<Assumption> assumptions, boolean ownModel) {
+
+    private static final Set<Assumption> ABOUT_ERRORS =
+            Set.of(
+                    Assumption.ERRORS_FAILED,
+                    Assumption.ERRORS_UNKNOWN,
+                    Assumption.ERRORS_NOT_FOUND);
+
+    /** Assumes nothing. An operation with an unclear error may have happened. */
+    public static final Reading PLAIN = new Reading(Set.of(), false);
+
+    /**
+     * @throws IllegalArgumentException if the assumptions contradict each other
+     */
+    public Reading {
+        assumptions = Set.copyOf(assumptions);
+        if (assumptions.stream().filter(ABOUT_ERRORS::contains).count() > 1) {
+            throw new IllegalArgumentException(
+                    "choose only one of errors-failed, errors-unknown and errors-not-found");
+        }
+    }
+
+    public boolean assumes(Assumption assumption) {
+        return assumptions.contains(assumption);
+    }
+
+    /** Returns whether an assumption says what unclear errors mean. */
+    public boolean settlesErrors() {
+        return !Collections.disjoint(assumptions, ABOUT_ERRORS);
+    }
+
+    public Reading with(Assumption assumption) {
+        Set<Assumption> more = EnumSet.of(assumption);
+        more.addAll(assumptions);
+        return new Reading(more, ownModel);
+    }
+}

@@ -1,0 +1,108 @@
+package raft.checker.history;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Collects what a reader left out, changed or had to assume during one pass over a file. */
+final class Remarks {
+    /** How often something happened, and in which line it happened first. */
+    private static final class Tally {
+        private final long firstLine;
+        private long count;
+
+        Tally(long firstLine) {
+            this.firstLine = firstLine;
+        }
+    }
+
+    /**
+     * Something that can happen many times in a file.
+     *
+     * @param text a clause with {@code %s} for the number and the noun
+     * @param noun the singular of what is counted
+     */
+    record Kind(String text, String noun) {}
+
+    private final Map<Kind, Tally> tallies = new LinkedHashMap<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<String> assumed = new LinkedHashSet<>();
+    private @Nullable String model;
+    private @Nullable String doubt;
+    private @Nullable String firstUnclear;
+    private long unclearCount;
+
+    void count(Kind kind, long line, long times) {
+        tallies.computeIfAbsent(kind, first -> new Tally(line)).count += times;
+    }
+
+    /** Counts something at a position of the cursor. */
+    void count(Kind kind, Cursor in, int at) {
+        // Finding the line is slow, and only the first line is reported.
+        count(kind, tallies.containsKey(kind) ? 0 : in.lineAt(at), 1);
+    }
+
+    void warn(String clause) {
+        warnings.add(clause);
+    }
+
+    void assume(String sentence) {
+        assumed.add(sentence);
+    }
+
+    /** Names the model, if the format itself determines it. */
+    void model(String name) {
+        model = name;
+    }
+
+    void doubt(String clause) {
+        doubt = clause;
+    }
+
+    /** Counts an operation whose outcome is unclear because of {@code field}. */
+    void unclear(Cursor in, int at, String field) {
+        if (unclearCount++ == 0) {
+            firstUnclear = field + " in line " + in.lineAt(at);
+        }
+    }
+
+    /** Passes on the warnings, each with the file's name. */
+    void report(String file, Consumer<String> to) {
+        tallies.forEach(
+                (kind, tally) ->
+                        to.accept(
+                                file
+                                        + ": "
+                                        + kind.text().formatted(counted(tally.count, kind.noun()))
+                                        + (tally.count == 1 ? " (line " : " (from line ")
+                                        + tally.firstLine
+                                        + ")"));
+        warnings.forEach(clause -> to.accept(file + ": " + clause));
+    }
+
+    /** Adds these remarks to what the operations alone suggest. */
+    Guess added(Guess guess) {
+        return new Guess(
+                model == null ? guess.model() : model,
+                model == null ? guess.rival() : null,
+                guess.functions(),
+                doubt != null || model != null ? doubt : guess.doubt(),
+                firstUnclear == null
+                        ? null
+                        : counted(unclearCount, "operation")
+                                + " with an unclear outcome ("
+                                + (unclearCount == 1 ? "" : "first: ")
+                                + firstUnclear
+                                + ")",
+                List.copyOf(assumed));
+    }
+
+    static String counted(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+}

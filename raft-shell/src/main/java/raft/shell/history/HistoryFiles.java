@@ -1,0 +1,72 @@
+package raft.shell.history;
+
+import raft.checker.history.EtcdReport;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds the history files in a folder. */
+public final class HistoryFiles {
+    private static final Pattern HISTORY =
+            Pattern.compile("(?is).*\\.(log|txt|edn|json|jsonl|ndjson)(\\.gz)?");
+
+    /** The names under which the lab and Jepsen save a run's history, the most exact first. */
+    private static final List<String> OF_A_RUN =
+            List.of("history.jsonl", "history.edn", "history.edn.gz");
+
+    private HistoryFiles() {}
+
+    /** As {@link #in(Path, Consumer)}, without telling which files were skipped. */
+    public static List<Path> in(Path given) {
+        return in(given, file -> {});
+    }
+
+    /**
+     * Returns the history files at a path. A run's folder has one, and so has a report of etcd's
+     * robustness tests; any other folder is searched recursively. Returns the path itself if it is
+     * a file or contains no history.
+     *
+     * @param skipped receives the files whose names are not those of histories
+     */
+    static List<Path> in(Path given, Consumer<Path> skipped) {
+        if (!Files.isDirectory(given)) {
+            return List.of(given);
+        }
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> inside = Files.list(given)) {
+            List<Path> all = inside.sorted().toList();
+            for (String name : OF_A_RUN) {
+                for (Path one : all) {
+                    if (one.getFileName().toString().equalsIgnoreCase(name)) {
+                        return List.of(one);
+                    }
+                }
+            }
+            List<Path> clients = EtcdReport.files(given);
+            if (!clients.isEmpty()) {
+                return List.of(clients.getFirst());
+            }
+            for (Path one : all) {
+                if (!Files.isDirectory(one)) {
+                    if (HISTORY.matcher(one.toString()).matches()) {
+                        found.add(one);
+                    } else if (!one.getFileName().toString().startsWith(".")) {
+                        skipped.accept(one);
+                    }
+                } else if (!Files.isSymbolicLink(one)) {
+                    found.addAll(in(one, skipped));
+                }
+            }
+        } catch (IOException e) {
+            return List.of(given);
+        }
+        found.removeIf(Files::isDirectory);
+        return found.isEmpty() ? List.of(given) : found;
+    }
+}

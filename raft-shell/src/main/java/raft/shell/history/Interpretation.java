@@ -1,0 +1,219 @@
+package raft.shell.history;
+
+import raft.checker.Budget;
+import raft.checker.Checker;
+import raft.checker.InitialValues;
+import raft.checker.Verdict;
+import raft.checker.history.Assumption;
+import raft.checker.history.Guess;
+import raft.checker.history.HistoryFormat;
+import raft.checker.history.Value;
+import raft.checker.model.Model;
+import raft.checker.model.Models;
+import raft.harness.files.ShellWords;
+import raft.shell.history.HistoryCheck.Result;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Finds the verdict of a history file, but only if it does not rest on a guess. If the file can be
+ * read in two ways, both are checked. If their verdicts differ, the file is refused, and the
+ * message names the option that decides. A violation's explanation ends with the assumptions that
+ * it depends on.
+ */
+public final class Interpretation {
+    /** Time limit for trying other initial values. */
+    private static final Duration INITIAL_VALUES = Duration.ofSeconds(5);
+
+    private final Path file;
+    private final String name;
+    private final Meaning asked;
+    private final Budget budget;
+    private final Consumer<String> warnings;
+    private final Checker.Progress progress;
+    private final long startNanos = System.nanoTime();
+
+    /**
+     * @param name name of the file in messages
+     * @param budget covers all checks together
+     * @param warnings receives each warning once
+     */
+    public Interpretation(
+            Path file,
+            String name,
+            Meaning asked,
+            Budget budget,
+            Consumer<String> warnings,
+            Checker.Progress progress) {
+        this.file = file;
+        this.name = name;
+        this.asked = asked;
+        this.budget = budget;
+        this.progress = progress;
+        Set<String> said = new HashSet<>();
+        this.warnings =
+                warning -> {
+                    if (said.add(warning)) {
+                        warnings.accept(warning.replace(file + ":", name + ":"));
+                    }
+                };
+    }
+
+    /**
+     * @param linearization whether to find an order of the operations if the history is valid
+     * @throws IOException if the file cannot be read
+     * @throws IllegalArgumentException if the history is ambiguous, or does not fit the model
+     */
+    public Result run(boolean linearization) throws IOException {
+        HistoryFormat format = HistoryFormat.detect(file);
+        // The strictest reading of errors comes first: if that is valid, the lenient one is too.
+        boolean errorsOpen =
+                format == HistoryFormat.OPERATIONS_JSON && !asked.reading().settlesErrors();
+        HistoryCheck check = check(errorsOpen ? asked.with(Assumption.ERRORS_NOT_FOUND) : asked);
+        Result result = check.run(linearization);
+        Guess guess = check.guess();
+        if (errorsOpen && guess != null && guess.unclear() != null && isViolation(result)) {
+            check = check(asked.with(Assumption.ERRORS_UNKNOWN));
+            result = check.run(false);
+            if (result.verdict() instanceof Verdict.Valid) {
+                throw new IllegalArgumentException(
+                        "the verdict depends on "
+                                + guess.unclear()
+                                + "; add --assume errors-unknown if such an operation may have"
+                                + " happened, errors-failed if it did not, or errors-not-found if"
+                                + " such a read found no value");
+            }
+        }
+        Verdict verdict = result.verdict();
+        if (guess != null && asked.model() == null) {
+            verdict = unlessGuessed(result, guess);
+        }
+        if (verdict instanceof Verdict.Violation violation) {
+            verdict = noted(violation, assumptions(violation.explanation(), check, result, format));
+        }
+        return new Result(
+                verdict,
+                result.model(),
+                (System.nanoTime() - startNanos) / 1e9,
+                result.order(),
+                result.meaning(),
+                result.seed());
+    }
+
+    private HistoryCheck check(Meaning meaning) {
+        return new HistoryCheck(file, name, meaning, left(), warnings, progress);
+    }
+
+    private Budget left() {
+        Duration left = budget.time().minusNanos(System.nanoTime() - startNanos);
+        return new Budget(left.isNegative() ? Duration.ZERO : left, budget.memoryBytes());
+    }
+
+    private static boolean isViolation(Result result) {
+        return result.verdict() instanceof Verdict.Violation;
+    }
+
+    /** Returns the verdict if it does not depend on the guessed model. */
+    private Verdict unlessGuessed(Result result, Guess guess) throws IOException {
+        if (isViolation(result) && guess.doubt() != null && asked.initial() == null) {
+            throw new IllegalArgumentException(
+                    guess.doubt() + ". To check it as it is, add --model " + result.model());
+        }
+        if (guess.rival() == null || result.verdict() instanceof Verdict.Unknown) {
+            return result.verdict();
+        }
+        Model rival = Models.named(guess.rival());
+        if (!isViolation(result) && Models.allowsMore(rival, Models.named(guess.model()))) {
+            return result.verdict();
+        }
+        Result other = check(result.meaning().with(rival)).run(false);
+        if (other.verdict() instanceof Verdict.Unknown unknown) {
+            return new Verdict.Unknown(
+                    unknown.operationCount(),
+                    "the history is %s with --model %s, but --model %s fits too, and with that %s"
+                            .formatted(
+                                    word(result), result.model(), other.model(), unknown.reason()));
+        }
+        if (isViolation(other) != isViolation(result)) {
+            throw new IllegalArgumentException(
+                    "two models fit these operations; choose one: the history is %s with --model %s, but %s with --model %s"
+                            .formatted(word(result), result.model(), word(other), other.model()));
+        }
+        return result.verdict();
+    }
+
+    private static String word(Result result) {
+        return isViolation(result) ? "a violation" : "valid";
+    }
+
+    /** Returns one sentence for each assumption without which the violation may disappear. */
+    private List<String> assumptions(
+            Verdict.Explanation why, HistoryCheck check, Result result, HistoryFormat format)
+            throws IOException {
+        List<String> sentences = new ArrayList<>();
+        Model model = result.meaning().model();
+        if (model != null && result.meaning().initial() == null) {
+            Budget left = left();
+            var some =
+                    new Budget(
+                            left.time().compareTo(INITIAL_VALUES) < 0
+                                    ? left.time()
+                                    : INITIAL_VALUES,
+                            left.memoryBytes());
+            Value other = InitialValues.thatExplains(why, check::feed, model, some);
+            if (other != null) {
+                sentences.add(
+                        "The register is assumed to start as %s. If it started as %s, this violation would disappear; to state that, add --initial %s."
+                                .formatted(
+                                        model.equals(Models.KEY_VALUE) ? "nil or \"\"" : "nil",
+                                        Value.shown(other),
+                                        ShellWords.quoted(Value.shown(other))));
+            }
+        }
+        Guess guess = check.guess();
+        if (guess == null) {
+            return sentences;
+        }
+        if (format.isJepsen()
+                && model != null
+                && model.shape() == Model.Shape.REGISTER
+                && why.operations().stream()
+                        .anyMatch(
+                                one ->
+                                        one.accused()
+                                                && one.completion() != null
+                                                && one.completion().isReadOfNil())) {
+            sentences.add(
+                    "A read of nil is assumed to mean that the register was empty. Knossos accepts"
+                            + " every such read; to do the same, add --assume nil-unknown.");
+        }
+        if (guess.doubt() != null
+                && result.model().equals(guess.model())
+                && asked.initial() == null) {
+            sentences.add("The file may have been misread: " + guess.doubt() + ".");
+        }
+        sentences.addAll(guess.assumed());
+        return sentences;
+    }
+
+    private static Verdict noted(Verdict.Violation violation, List<String> sentences) {
+        if (sentences.isEmpty()) {
+            return violation;
+        }
+        Verdict.Explanation why = violation.explanation();
+        return new Verdict.Violation(
+                violation.operationCount(),
+                new Verdict.Explanation(
+                        why.summary() + " " + String.join(" ", sentences),
+                        why.events(),
+                        why.operations(),
+                        why.deadEnd()));
+    }
+}
