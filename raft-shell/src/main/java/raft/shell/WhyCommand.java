@@ -237,13 +237,14 @@ public final class WhyCommand implements Callable<Integer> {
 
     private int printReasons(RunFiles files) {
         Outcome verdict = verdict(files);
-        List<String> reasons = new ArrayList<>();
-        files.results().path("reasons").forEach(reason -> reasons.add(reason.asString("")));
+        List<String> reasons = new ArrayList<>(files.texts("reasons"));
         for (JsonNode gate : files.results().path("gates")) {
             if (!gate.path("passed").asBoolean(true)) {
                 reasons.add(gate.path("words").asString(""));
             }
         }
+        reasons.addAll(files.texts("stuckNodes"));
+        reasons.addAll(files.texts("selfTest"));
         if (histories.json()) {
             histories
                     .out()

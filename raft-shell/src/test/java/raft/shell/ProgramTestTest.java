@@ -199,7 +199,9 @@ final class ProgramTestTest {
             shell.line("up --nodes 1 --bin 'sh " + program + "'; down");
             out.getBuffer().setLength(0);
             shell.line("load latest; output n1");
-            assertThat(out.toString()).contains("where it was saved").contains("started\n");
+            assertThat(out.toString())
+                    .containsIgnoringWhitespaces("where it was saved")
+                    .contains("started\n");
         }
     }
 

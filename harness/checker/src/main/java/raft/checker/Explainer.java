@@ -158,13 +158,16 @@ final class Explainer {
         if (large) {
             return new Explained(few(impossible, latest(small, deadEnd), deadEnd), sub);
         }
+        int stuck = stuckOperation(least.end(), deadEnd);
         String words =
-                mistake(said, stuckOperation(least.end(), deadEnd), deadEnd)
-                        + " "
-                        + words(least.end(), said, small, deadEnd);
+                mistake(said, stuck, deadEnd) + " " + words(least.end(), said, small, deadEnd);
         return new Explained(
                 new Verdict.Explanation(
-                        words, listed(small), involved(said, small, deadEnd), deadEnd),
+                        words,
+                        listed(small),
+                        involved(said, small, deadEnd),
+                        deadEnd,
+                        wrongAnswer(said, stuck)),
                 sub);
     }
 
@@ -197,7 +200,16 @@ final class Explainer {
                         + " Other operations are not shown.",
                 listed(small),
                 involved(impossible, small, deadEnd),
-                deadEnd);
+                deadEnd,
+                wrongAnswer(impossible, stuck));
+    }
+
+    private @Nullable HistoryEvent wrongAnswer(Impossible found, int stuck) {
+        int operation =
+                found.reason() == null ? stuck : Mistake.subject(found.reason(), found.culprits());
+        return operation < 0 || part.crashed(operation)
+                ? null
+                : events.get(part.completions()[operation]);
     }
 
     private String mistake(Impossible found, int stuck, Verdict.@Nullable DeadEnd deadEnd) {

@@ -52,6 +52,17 @@ final class Mistake {
                 + ".";
     }
 
+    /** Returns the culprit whose answer {@link #of} calls wrong. */
+    static int subject(Contradiction reason, int[] culprits) {
+        return culprits[
+                switch (reason) {
+                    case STAND_APART -> 3;
+                    case OVERTOOK -> 2;
+                    case ENDED_TOO_EARLY -> 1;
+                    default -> 0;
+                }];
+    }
+
     private String sentence(Contradiction reason) {
         return switch (reason) {
             case HAD_BEEN_OVERWRITTEN -> stale(0, 2);

@@ -295,13 +295,9 @@ public final class StreamChecker {
         }
         Verdict.Explanation why = violation.explanation();
         return why.events().stream().anyMatch(e -> few.relaxed.contains(e.index()))
-                ? new Verdict.Explanation(
-                        why.summary()
-                                + " (Some cas operations are treated as writes here. That can"
-                                + " hide a violation but never invent one.)",
-                        why.events(),
-                        why.operations(),
-                        why.deadEnd())
+                ? why.adding(
+                        "(Some cas operations are treated as writes here. That can hide a violation"
+                                + " but never invent one.)")
                 : why;
     }
 

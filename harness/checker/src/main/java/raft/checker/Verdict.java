@@ -33,12 +33,15 @@ public sealed interface Verdict {
      * @param operations the operations of that sub-history, in the order of their invocations
      * @param deadEnd where the search for a valid order of these operations gets stuck; null if
      *     there was no such search
+     * @param wrongAnswer the completion of the operation that the summary's first sentence is
+     *     about; null if it is unknown. Later events may be needed to prove that it is wrong
      */
     record Explanation(
             String summary,
             List<HistoryEvent> events,
             List<Involved> operations,
-            @Nullable DeadEnd deadEnd) {
+            @Nullable DeadEnd deadEnd,
+            @Nullable HistoryEvent wrongAnswer) {
         public Explanation {
             events = List.copyOf(events);
             operations = List.copyOf(operations);
@@ -46,6 +49,20 @@ public sealed interface Verdict {
 
         public Explanation(String summary, List<HistoryEvent> events) {
             this(summary, events, List.of(), null);
+        }
+
+        public Explanation(
+                String summary,
+                List<HistoryEvent> events,
+                List<Involved> operations,
+                @Nullable DeadEnd deadEnd) {
+            this(summary, events, operations, deadEnd, deadEnd == null ? null : deadEnd.at());
+        }
+
+        /** Returns this explanation with more sentences at the end of its summary. */
+        public Explanation adding(String sentences) {
+            return new Explanation(
+                    summary + " " + sentences, events, operations, deadEnd, wrongAnswer);
         }
     }
 

@@ -78,6 +78,17 @@ public final class Chronicle {
         return fault(type, inject, fault, outcome.evidence(), error, nowNanos);
     }
 
+    /** Returns the event for a fault that took effect, but was meant for an unknown leader. */
+    public HistoryEvent leaderMissed(ActiveFault fault, FaultOutcome outcome, long nowNanos) {
+        return fault(
+                Type.INFO,
+                true,
+                fault,
+                outcome.withoutLeader().evidence(),
+                FaultOutcome.NO_LEADER,
+                nowNanos);
+    }
+
     private HistoryEvent fault(
             Type type,
             boolean inject,

@@ -111,6 +111,11 @@ public interface Cluster extends AutoCloseable {
         return List.of();
     }
 
+    /** Returns each end of a node's process that the lab did not cause with a signal. */
+    default List<Exit> exits() {
+        return List.of();
+    }
+
     /** Ends the cluster and removes everything that belongs to it. */
     @Override
     void close();

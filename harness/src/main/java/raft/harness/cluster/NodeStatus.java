@@ -13,6 +13,8 @@ import java.util.List;
  * @param voters voters of the committed configuration according to this node; empty if unknown
  * @param clock the clocks of the node's process, or null if unknown
  * @param json the whole status document, or ""
+ * @param termIsCounted whether the node reports no term, so that {@code term} only counts the
+ *     leaders that the lab has seen
  */
 public record NodeStatus(
         String node,
@@ -25,7 +27,8 @@ public record NodeStatus(
         long lastIndex,
         List<String> voters,
         @Nullable Clock clock,
-        String json) {
+        String json,
+        boolean termIsCounted) {
     /**
      * A process's clocks at one moment.
      *
@@ -38,6 +41,34 @@ public record NodeStatus(
 
     public NodeStatus {
         voters = List.copyOf(voters);
+    }
+
+    /** Creates the status of a node that reports its term. */
+    public NodeStatus(
+            String node,
+            boolean reachable,
+            String role,
+            long term,
+            @Nullable String leader,
+            long commitIndex,
+            long appliedIndex,
+            long lastIndex,
+            List<String> voters,
+            @Nullable Clock clock,
+            String json) {
+        this(
+                node,
+                reachable,
+                role,
+                term,
+                leader,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                voters,
+                clock,
+                json,
+                false);
     }
 
     /** Creates the status of a node that reports neither voters nor clocks. */

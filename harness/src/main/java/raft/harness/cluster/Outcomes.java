@@ -1,5 +1,7 @@
 package raft.harness.cluster;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.checker.history.HistoryEvent;
 
 import java.util.Set;
@@ -38,7 +40,7 @@ public final class Outcomes {
         CLOSED_UNSENT(Certainty.DID_NOT_HAPPEN, "closed-before-sending"),
         /** The client was closed while it waited for the reply. */
         CLOSED(Certainty.UNCERTAIN, "closed"),
-        /** The client does not support this operation. */
+        /** The client or the system does not support this operation. */
         NOT_SUPPORTED(Certainty.DID_NOT_HAPPEN, "not-supported");
 
         private final Certainty certainty;
@@ -58,6 +60,13 @@ public final class Outcomes {
         public String error(String detail) {
             return detail.isEmpty() ? word : word + ": " + detail;
         }
+
+        /** Returns whether an event's error is the code of this ending. */
+        public boolean isIn(@Nullable String error) {
+            return error != null
+                    && error.startsWith(word)
+                    && (error.length() == word.length() || error.charAt(word.length()) == ':');
+        }
     }
 
     private enum Certainty {
@@ -71,6 +80,18 @@ public final class Outcomes {
             Set.of("read", "lease-read", "stale-read", "keys", "echo");
 
     private Outcomes() {}
+
+    /** Returns whether an operation with this error ran into the client's timeout. */
+    public static boolean isTimeout(@Nullable String error) {
+        return Ending.TIMED_OUT.isIn(error) || Ending.TIMED_OUT_UNSENT.isIn(error);
+    }
+
+    /** Returns whether an operation with this error got no answer of any kind. */
+    public static boolean isSilence(@Nullable String error) {
+        return isTimeout(error)
+                || Ending.NOT_CONNECTED.isIn(error)
+                || Ending.CONNECTION_LOST.isIn(error);
+    }
 
     /**
      * Returns OK, FAIL or INFO.

@@ -44,6 +44,7 @@ public final class ComposedSystem implements SystemUnderTest, Deployment {
     private final Program client;
     private final @Nullable LeaderQuestion leader;
     private Path folder = Path.of("");
+    private boolean usesCas;
     private Consumer<String> remarks = _ -> {};
 
     /**
@@ -73,9 +74,11 @@ public final class ComposedSystem implements SystemUnderTest, Deployment {
      * Prepares a run.
      *
      * @param runFolder for the files of this run
+     * @param withCas whether the workload has compare-and-sets
      * @param progress receives sentences for the user
      */
-    public void record(Path runFolder, Consumer<String> progress) {
+    public void record(Path runFolder, boolean withCas, Consumer<String> progress) {
+        usesCas = withCas;
         folder = runFolder;
         remarks = progress;
     }
@@ -132,7 +135,8 @@ public final class ComposedSystem implements SystemUnderTest, Deployment {
             LongSupplier nowNanos,
             Consumer<Completion> sink) {
         SystemClients programs =
-                new ClientPrograms(client, nodes, folder.resolve("clients"), sink, remarks);
+                new ClientPrograms(
+                        client, nodes, folder.resolve("clients"), usesCas, sink, remarks);
         return leader == null ? programs : new LedClients(programs, leader, nodes);
     }
 
@@ -181,7 +185,10 @@ public final class ComposedSystem implements SystemUnderTest, Deployment {
                 0,
                 0,
                 0,
-                "{\"role\":\"" + role + "\"}");
+                List.of(),
+                null,
+                "{\"role\":\"" + role + "\"}",
+                true);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package raft.harness.docker;
 
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.Exit;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.SlowStep;
@@ -11,6 +12,7 @@ import raft.harness.docker.engine.DockerOptions;
 import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.docker.engine.Images;
+import raft.harness.docker.engine.Listeners;
 import raft.harness.docker.engine.Pod;
 import raft.harness.docker.faults.Injector;
 import raft.harness.faults.ActiveFault;
@@ -43,6 +45,9 @@ import java.util.function.Consumer;
  * <p>Any thread, such as a shutdown hook, may call {@link #close} at any time.
  */
 public final class DockerCluster extends ContainerCluster {
+    /** How often the ports of a node are looked at while it does not answer. */
+    private static final long LISTENERS_MILLIS = 3_000;
+
     private final Containers containers;
     private final SystemUnderTest system;
     private final StatusProbe statuses;
@@ -75,7 +80,7 @@ public final class DockerCluster extends ContainerCluster {
             DockerCluster cluster =
                     new DockerCluster(containers, options, statuses(containers, options));
             try (var _ = new SlowStep("waiting until every node answers", progress)) {
-                cluster.awaitNodes(options.startupTimeoutMillis());
+                cluster.awaitNodes(options.startupTimeoutMillis(), progress);
             } catch (EngineException | RuntimeException e) {
                 cluster.clients.close();
                 throw e;
@@ -127,7 +132,8 @@ public final class DockerCluster extends ContainerCluster {
         }
     }
 
-    private void awaitNodes(long timeoutMillis) throws EngineException {
+    private void awaitNodes(long timeoutMillis, Consumer<String> progress) throws EngineException {
+        long warnAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LISTENERS_MILLIS);
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         while (true) {
             List<String> silent =
@@ -151,8 +157,26 @@ public final class DockerCluster extends ContainerCluster {
                                         + pod(node).port()
                                         + " within "
                                         + timeoutMillis
-                                        + " ms; give it more time with --startup";
+                                        + " ms: "
+                                        + Listeners.of(pod(node)).whyNot(pod(node).port());
                 throw new EngineException(message + containers.whatItSaid(node));
+            }
+            // Only warn: some servers listen on 127.0.0.1 while they set themselves up.
+            if (System.nanoTime() - warnAt > 0) {
+                Pod pod = pod(silent.getFirst());
+                boolean hidden = Listeners.of(pod).hides(pod.port());
+                if (hidden) {
+                    progress.accept(
+                            pod.node()
+                                    + " listens on port "
+                                    + pod.port()
+                                    + " only at 127.0.0.1 so far; it must listen on 0.0.0.0");
+                }
+                warnAt =
+                        hidden
+                                ? deadline
+                                : System.nanoTime()
+                                        + TimeUnit.MILLISECONDS.toNanos(LISTENERS_MILLIS);
             }
             try {
                 Thread.sleep(50);
@@ -168,7 +192,9 @@ public final class DockerCluster extends ContainerCluster {
             clients.awaitAnswers(
                     Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
         } catch (IOException e) {
-            throw new EngineException(String.valueOf(e.getMessage()), e);
+            String first = names.getFirst();
+            String hidden = names.size() == 1 ? "" : Listeners.of(pod(first)).hidden(first);
+            throw new EngineException(e.getMessage() + hidden, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EngineException("interrupted while the nodes started", e);
@@ -242,6 +268,11 @@ public final class DockerCluster extends ContainerCluster {
     @Override
     public List<String> crashes() {
         return injector.crashes();
+    }
+
+    @Override
+    public List<Exit> exits() {
+        return injector.exits();
     }
 
     @Override

@@ -43,6 +43,13 @@ public record FaultChoice(List<Request> requests) {
                             : java.util.Collections.unmodifiableSet(EnumSet.copyOf(kinds));
         }
 
+        /**
+         * Returns whether this request is for any fault of a family, as those of a saved plan are.
+         */
+        public boolean isForFamily() {
+            return Stream.of(Family.values()).anyMatch(family -> family.label().equals(label));
+        }
+
         /** Weight of this request when a plan chooses its faults. */
         int weight() {
             return Stream.concat(
@@ -265,6 +272,12 @@ public record FaultChoice(List<Request> requests) {
             }
         }
         return lines;
+    }
+
+    /** Returns whether faults were asked for, but none of them is possible. */
+    public boolean isImpossible(Collection<FaultKind> impossible) {
+        return !requests.isEmpty()
+                && requests.stream().allMatch(request -> request.without(impossible).isEmpty());
     }
 
     private static String line(

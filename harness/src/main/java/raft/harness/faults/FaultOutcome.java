@@ -1,6 +1,7 @@
 package raft.harness.faults;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Whether injecting or healing a fault really worked, and the evidence for it.
@@ -20,5 +21,18 @@ public record FaultOutcome(Status status, List<String> evidence) {
         SKIPPED,
         /** The lab tried to inject or heal the fault, but could not prove that it worked. */
         INDETERMINATE
+    }
+
+    /** The error in a history of a fault that is not proven only because no leader was known. */
+    public static final String NO_LEADER = "no-leader";
+
+    /** Returns this outcome for a fault that was meant for the leader, although none was known. */
+    public FaultOutcome withoutLeader() {
+        return new FaultOutcome(
+                Status.INDETERMINATE,
+                Stream.concat(
+                                evidence.stream(),
+                                Stream.of("no leader was known, so the fault hit a random node"))
+                        .toList());
     }
 }

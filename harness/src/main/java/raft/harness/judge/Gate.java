@@ -43,6 +43,16 @@ public record Gate(String name, boolean passed, String words) {
      */
     private static final long LEADER_FAULT_MILLIS_MIN = 3_000;
 
+    /** Returns the gate of a run that did not start, because it could not have had any fault. */
+    public static Gate noFaultIsPossible(List<String> reasons) {
+        return new Gate(
+                "faults-possible",
+                false,
+                "the run did not start, because "
+                        + String.join("; ", reasons)
+                        + "; choose other --faults, or none");
+    }
+
     /** Returns what this gate says about the verdict. */
     public Judgment judgment() {
         return passed ? Judgment.VALID : new Judgment(Outcome.INSUFFICIENT_EVIDENCE, name, words);
@@ -142,6 +152,16 @@ public record Gate(String name, boolean passed, String words) {
         boolean enough = decided >= asked * DECIDED_SHARE_MIN;
         String words =
                 ok + " of " + record.count(f, Type.INVOKE) + " " + f + " operations succeeded";
+        if (record.timedOut(f) > record.count(f, Type.INVOKE) * (1 - DECIDED_SHARE_MIN)) {
+            return new Gate(
+                    f + "-succeeded",
+                    ok > 0 && enough,
+                    words
+                            + "; "
+                            + record.timedOut(f)
+                            + " got no answer within --timeout; raise it if the store is that"
+                            + " slow");
+        }
         return new Gate(
                 f + "-succeeded",
                 ok > 0 && enough,
@@ -160,14 +180,18 @@ public record Gate(String name, boolean passed, String words) {
                 record.faults().stream()
                         .filter(fault -> request.allKinds().contains(fault.planned.kind()))
                         .toList();
-        List<RunRecord.FaultRecord> proven =
+        List<RunRecord.FaultRecord> active =
                 faults.stream().filter(RunRecord.FaultRecord::wasInstalled).toList();
-        // A request such as "partition-leader-alone" is not met if no leader was ever seen.
+        List<RunRecord.FaultRecord> proven =
+                active.stream().filter(fault -> !fault.isBlind).toList();
+        // A fault that hit a random node counts for a request such as "partition", but not for
+        // "partition-leader-alone".
+        List<RunRecord.FaultRecord> counted = request.isForFamily() ? active : proven;
         boolean missedLeader =
                 record.leaderChanges().isEmpty()
                         && FaultKind.forLeader().containsAll(request.kinds());
         boolean met =
-                !missedLeader && proven.stream().anyMatch(fault -> request.isMetBy(fault.planned));
+                !missedLeader && counted.stream().anyMatch(fault -> request.isMetBy(fault.planned));
         long unhealed = faults.stream().filter(RunRecord.FaultRecord::mayLast).count();
         boolean onlySkipped =
                 !faults.isEmpty() && faults.stream().allMatch(RunRecord.FaultRecord::wasSkipped);
@@ -179,6 +203,11 @@ public record Gate(String name, boolean passed, String words) {
                         + request.label()
                         + " faults were proven"
                         + (unhealed == 0 ? "" : ", " + unhealed + " not proven to be healed")
+                        + (active.size() == proven.size()
+                                ? ""
+                                : ", "
+                                        + (active.size() - proven.size())
+                                        + " hit a random node because no leader was known")
                         + (!proven.isEmpty() && !met
                                 ? missedLeader
                                         ? ", but the leader was never known"

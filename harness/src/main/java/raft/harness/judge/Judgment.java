@@ -21,6 +21,11 @@ public record Judgment(Outcome outcome, String rule, String words, long millis) 
     /** The rule that no node may crash, or stop because it found a bug in itself. */
     public static final String CRASH = "crash";
 
+    /**
+     * The rule for errors of a program that have nothing to do with Raft, such as a bad message.
+     */
+    public static final String PROGRAM = "program";
+
     /** The rule that no node may log a line that matches {@code --log-failure}. */
     public static final String LOG_LINE = "log line";
 

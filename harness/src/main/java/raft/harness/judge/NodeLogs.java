@@ -1,98 +1,157 @@
 package raft.harness.judge;
 
+import raft.harness.cluster.Exit;
+import raft.harness.judge.Traces.Reach;
+import raft.harness.judge.Traces.Trace;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.regex.Matcher;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Searches the nodes' log files for crashes and for lines that match given patterns. */
+/**
+ * Searches the nodes' log files for exceptions and for lines that match given patterns.
+ *
+ * <p>An exception is a crash only if its process ended. Many correct servers print one whenever a
+ * peer hangs up, which the lab's own probes and faults provoke. Such exceptions are warnings.
+ */
 public final class NodeLogs {
-    /**
-     * Matches the first line of a crash report from our node or from a program in Java, Go, Rust,
-     * Python or C. It does not match when our node stops because its disk fails or its memory runs
-     * out. These are not bugs.
-     */
-    private static final Pattern LAST_WORDS =
-            Pattern.compile(
-                    "stopped by a bug: .*"
-                            + "|^Exception in thread \".*"
-                            + "|^panic: .*|\"level\":\"panic\".*"
-                            + "|^thread '.*' panicked at .*"
-                            + "|^Traceback \\(most recent call last\\).*"
-                            + "|^(Segmentation fault|# A fatal error has been detected).*"
-                            + "|AddressSanitizer: .*");
-
     private static final int LINES_MAX = 20;
-    private static final int LINE_LENGTH_MAX = 500;
 
-    private NodeLogs() {}
+    private final List<Pattern> failures;
+    private final boolean strict;
+    private final List<Judgment> crashes = new ArrayList<>();
+    private final List<Judgment> matches = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final Map<String, String> lastExceptions = new TreeMap<>();
+
+    private NodeLogs(List<String> failures, boolean strict) {
+        this.failures = failures.stream().map(Pattern::compile).toList();
+        this.strict = strict;
+    }
 
     /**
-     * Returns the lines in which nodes report a crash, then the lines that match {@code failures},
-     * at most {@value #LINES_MAX} of each. For a crash of a program other than our node, the next
-     * line is appended, because it often names the cause.
-     *
      * @param runFolder folder with nodes/ID/node.log
-     * @param failures regular expressions for further lines that count as violations
+     * @param failures regular expressions for lines that count as violations
+     * @param exits the processes that ended without a signal from the lab
+     * @param strict whether every uncaught exception is a crash, as in our own node, which needs
+     *     all its threads
      */
-    public static List<Judgment> findings(Path runFolder, List<String> failures)
+    public static NodeLogs read(
+            Path runFolder, List<String> failures, List<Exit> exits, boolean strict)
             throws IOException {
-        List<Pattern> patterns = failures.stream().map(Pattern::compile).toList();
-        List<String> crashes = new ArrayList<>();
-        List<String> matches = new ArrayList<>();
+        var logs = new NodeLogs(failures, strict);
         try (Stream<Path> nodes = Files.list(runFolder.resolve("nodes"))) {
-            for (Path node : nodes.sorted().toList()) {
-                Path log = node.resolve("node.log");
+            for (Path folder : nodes.sorted().toList()) {
+                String node = folder.getFileName().toString();
+                Path log = folder.resolve("node.log");
                 if (Files.exists(log)) {
-                    scan(node.getFileName().toString(), log, patterns, crashes, matches);
+                    logs.scan(
+                            node,
+                            log,
+                            exits.stream().filter(exit -> exit.node().equals(node)).toList());
                 }
             }
         }
-        return Stream.concat(
-                        crashes.stream().map(line -> Judgment.violation(Judgment.CRASH, line)),
-                        matches.stream().map(line -> Judgment.violation(Judgment.LOG_LINE, line)))
-                .toList();
+        return logs;
     }
 
-    private static void scan(
-            String node,
-            Path log,
-            List<Pattern> failures,
-            List<String> crashes,
-            List<String> matches)
-            throws IOException {
-        // A log may contain any bytes, and ISO 8859-1 can decode all of them.
-        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-            boolean[] causeFollows = {false};
-            lines.forEach(
-                    line -> {
-                        if (matches.size() < LINES_MAX
-                                && failures.stream().anyMatch(one -> one.matcher(line).find())) {
-                            matches.add(node + " " + cut(line));
-                        }
-                        if (crashes.size() >= LINES_MAX) {
-                            return;
-                        }
-                        Matcher words = LAST_WORDS.matcher(line);
-                        if (words.find()) {
-                            crashes.add(node + " " + cut(words.group()));
-                            // Our node names the cause in the same line. Other programs often name
-                            // it in the next line.
-                            causeFollows[0] = !words.group().startsWith("stopped by a bug");
-                        } else if (causeFollows[0]) {
-                            crashes.set(crashes.size() - 1, crashes.getLast() + " | " + cut(line));
-                            causeFollows[0] = false;
-                        }
-                    });
+    /** Returns the crashes, then the lines that match a pattern; at most 20 of each. */
+    public List<Judgment> findings() {
+        return Stream.concat(crashes.stream().limit(LINES_MAX), matches.stream()).toList();
+    }
+
+    /** Returns one sentence for each node that printed exceptions without crashing. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /** Returns the last exception of each node that printed one. */
+    public Map<String, String> lastExceptions() {
+        return Map.copyOf(lastExceptions);
+    }
+
+    private void scan(String node, Path log, List<Exit> exits) throws IOException {
+        var uncaught = new Uncaught(node, exits);
+        Traces.scan(
+                log,
+                trace -> {
+                    lastExceptions.put(node, trace.words());
+                    uncaught.add(trace);
+                },
+                line -> {
+                    if (matches.size() < LINES_MAX
+                            && failures.stream().anyMatch(one -> one.matcher(line).find())) {
+                        matches.add(
+                                Judgment.violation(
+                                        Judgment.LOG_LINE, node + " " + Traces.cut(line)));
+                    }
+                });
+        uncaught.end();
+    }
+
+    /** Sorts the uncaught exceptions of one node into crashes and a warning. */
+    private final class Uncaught {
+        private final String node;
+        private final List<Exit> exits;
+
+        /** For each exit, the last exception so far that may have caused it. */
+        private final Map<Exit, Trace> causes = new HashMap<>();
+
+        private long survivedCount;
+        private Trace survived = new Trace("", Reach.LOGGED, -1);
+
+        Uncaught(String node, List<Exit> exits) {
+            this.node = node;
+            this.exits = exits;
         }
-    }
 
-    private static String cut(String line) {
-        return line.length() <= LINE_LENGTH_MAX ? line : line.substring(0, LINE_LENGTH_MAX) + "…";
+        void add(Trace trace) {
+            if (trace.reach() == Reach.LOGGED) {
+                return;
+            }
+            if (strict || trace.reach() == Reach.BUG) {
+                crashed(trace);
+                return;
+            }
+            Trace harmless = trace;
+            for (Exit exit : exits) {
+                if (trace.reach() == Reach.PROCESS && exit.printed(trace.offset())) {
+                    harmless = causes.put(exit, trace);
+                }
+            }
+            if (harmless != null) {
+                survivedCount++;
+                survived = harmless.offset() > survived.offset() ? harmless : survived;
+            }
+        }
+
+        private void crashed(Trace trace) {
+            if (crashes.size() < LINES_MAX) {
+                crashes.add(Judgment.violation(Judgment.CRASH, node + " " + trace.words()));
+            }
+        }
+
+        void end() {
+            exits.stream().map(causes::get).filter(Objects::nonNull).forEach(this::crashed);
+            if (survivedCount > 0) {
+                warnings.add(
+                        node
+                                + (survivedCount == 1
+                                        ? " printed an exception that did not end its process: "
+                                        : " printed "
+                                                + survivedCount
+                                                + " exceptions that did not end its process; the"
+                                                + " last: ")
+                                + survived.words());
+            }
+        }
     }
 }

@@ -142,12 +142,6 @@ public final class RaftRules {
                             : "A candidate needs the votes of a majority, all from its current"
                                     + " term. A vote that arrives twice counts once (Raft paper,"
                                     + " section 5.2).";
-            case "liveness" ->
-                    !rule.equals(Judgment.LIVENESS)
-                            ? ""
-                            : "Look at the last election, and at the messages that repeat. Often a"
-                                  + " leader lacks entries that its followers have committed, or it"
-                                  + " never finds the index at which their logs agree.";
             case "up-to-date" ->
                     "A node may vote only for a candidate whose log is at least as up to date as"
                             + " its own: the higher last term wins, and with equal terms the longer"

@@ -39,6 +39,9 @@ public final class RunRecord {
         /** Whether a correct cluster must elect another leader while this fault lasts. */
         final boolean mustElect;
 
+        /** Whether the fault is meant for the leader, although no leader is known. */
+        final boolean isBlind;
+
         public final long askedNanos;
         public long installedNanos = -1;
         public long healAskedNanos = -1;
@@ -66,16 +69,27 @@ public final class RunRecord {
                 @Nullable String leaderBefore,
                 long termBefore,
                 boolean mustElect,
+                boolean isBlind,
                 long askedNanos) {
             this.planned = planned;
             this.resolved = resolved;
             this.leaderBefore = leaderBefore;
             this.termBefore = termBefore;
             this.mustElect = mustElect;
+            this.isBlind = isBlind;
             this.askedNanos = askedNanos;
         }
 
-        /** Returns whether the fault was proven to be active. */
+        /**
+         * Returns the outcome of the injection as the user sees it, or null if there is none yet.
+         */
+        public @Nullable FaultOutcome reported() {
+            return injected != null && wasInstalled() && isBlind
+                    ? injected.withoutLeader()
+                    : injected;
+        }
+
+        /** Returns whether the fault's action was proven, even if it may have missed the leader. */
         public boolean wasInstalled() {
             return injected != null && injected.status() == FaultOutcome.Status.INSTALLED;
         }
@@ -132,6 +146,8 @@ public final class RunRecord {
 
     private final Map<String, Long> workloadCounts = new TreeMap<>();
     private final Map<String, Long> errors = new TreeMap<>();
+    private final Map<String, Long> timeoutCounts = new TreeMap<>();
+    private final Silences silences = new Silences();
     private final Map<Long, FaultRecord> faults = new LinkedHashMap<>();
 
     private List<PlannedFault> neverStarted = List.of();
@@ -165,6 +181,10 @@ public final class RunRecord {
 
     public void completed(HistoryEvent event, HistoryEvent invocation) {
         countOne(event.f(), event.type());
+        silences.completed(event, invocation);
+        if (Outcomes.isTimeout(event.error())) {
+            timeoutCounts.merge(event.f(), 1L, Long::sum);
+        }
         if (event.error() != null) {
             errors.merge(
                     event.type().name().toLowerCase(java.util.Locale.ROOT) + ": " + event.error(),
@@ -235,6 +255,7 @@ public final class RunRecord {
 
     /**
      * @param mustElect whether a correct cluster must elect another leader while the fault lasts
+     * @param isBlind whether the fault is meant for the leader, although no leader is known
      */
     public void faultAsked(
             PlannedFault planned,
@@ -242,9 +263,11 @@ public final class RunRecord {
             @Nullable String leader,
             long leaderTerm,
             boolean mustElect,
+            boolean isBlind,
             long askedNanos) {
         FaultRecord fault =
-                new FaultRecord(planned, resolved, leader, leaderTerm, mustElect, askedNanos);
+                new FaultRecord(
+                        planned, resolved, leader, leaderTerm, mustElect, isBlind, askedNanos);
         faults.put(planned.id(), fault);
         unrecovered.add(fault);
     }
@@ -283,6 +306,12 @@ public final class RunRecord {
             fault.healed = change.outcome();
             fault.healedNanos = nanos;
         }
+    }
+
+    /** Returns whether an injection took effect, but may have hit another node than the leader. */
+    public boolean missedLeader(Completion.FaultChange change) {
+        return fault(change.faultId()).isBlind
+                && change.outcome().status() == FaultOutcome.Status.INSTALLED;
     }
 
     private FaultRecord fault(long id) {
@@ -339,6 +368,15 @@ public final class RunRecord {
         return errors;
     }
 
+    /** Returns how many operations of kind {@code f} ran into the client's timeout. */
+    long timedOut(String f) {
+        return timeoutCounts.getOrDefault(f, 0L);
+    }
+
+    public Silences silences() {
+        return silences;
+    }
+
     public List<FaultRecord> faults() {
         return List.copyOf(faults.values());
     }
@@ -370,7 +408,7 @@ public final class RunRecord {
      * Returns how many of the workload's operations of kind {@code f} were {@linkplain #isDecided
      * decided}.
      */
-    long decided(String f) {
+    public long decided(String f) {
         return decidedCounts.getOrDefault(f, 0L);
     }
 

@@ -20,10 +20,11 @@ import java.util.stream.IntStream;
  * @param summary full sentences that name the operations that contradict each other
  * @param events invocations and completions, in order. They include the completions of operations
  *     that were still open at the violation
- * @param toNanos the time of the event that proves the violation, in nanoseconds since the start of
- *     the run
+ * @param toNanos the time of the wrong answer, or else of the event that proves the violation, in
+ *     nanoseconds since the start of the run
+ * @param node the node that gave the wrong answer, or "" if it is unknown
  */
-public record Counterexample(String summary, List<HistoryEvent> events, long toNanos) {
+public record Counterexample(String summary, List<HistoryEvent> events, long toNanos, String node) {
     private static final Pattern NUMBER = Pattern.compile("^\\s*(\\d{1,18})\\s.*");
 
     public Counterexample {
@@ -43,7 +44,9 @@ public record Counterexample(String summary, List<HistoryEvent> events, long toN
                 add(numbers, history, Long.parseLong(matcher.group(1)));
             }
         }
-        return of(explanation, numbers, history);
+        JsonNode wrong = run.results().path("wrongAnswer");
+        int position = wrong.isNumber() ? history.positionOf(wrong.asLong()) : -1;
+        return of(explanation, numbers, history, position < 0 ? null : history.event(position));
     }
 
     /** Returns the counterexample of a violation that was just found in the history. */
@@ -52,7 +55,7 @@ public record Counterexample(String summary, List<HistoryEvent> events, long toN
         for (HistoryEvent event : explanation.events()) {
             add(numbers, history, event.index());
         }
-        return of(explanation.summary(), numbers, history);
+        return of(explanation.summary(), numbers, history, explanation.wrongAnswer());
     }
 
     /** In an excerpt or another tool's history, an event's index differs from its position. */
@@ -63,13 +66,19 @@ public record Counterexample(String summary, List<HistoryEvent> events, long toN
         }
     }
 
-    private static Counterexample of(String summary, BitSet numbers, HistoryIndex history) {
+    private static Counterexample of(
+            String summary,
+            BitSet numbers,
+            HistoryIndex history,
+            @Nullable HistoryEvent wrongAnswer) {
+        long provenNanos = numbers.isEmpty() ? 0 : history.timeNanos(numbers.length() - 1);
         return new Counterexample(
                 summary,
                 IntStream.of(Exports.wholeOperations(history, numbers))
                         .mapToObj(history::event)
                         .toList(),
-                numbers.isEmpty() ? 0 : history.timeNanos(numbers.length() - 1));
+                wrongAnswer == null ? provenNanos : wrongAnswer.timeNanos(),
+                wrongAnswer == null || wrongAnswer.node() == null ? "" : wrongAnswer.node());
     }
 
     /** When the first operation began, in nanoseconds since the start of the run. */

@@ -2,8 +2,8 @@ package raft.harness.report;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.Value;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultWords;
 import raft.harness.judge.Judgment;
@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -34,7 +33,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
             case "" -> "The history is not linearizable: the system under test is wrong";
             case Judgment.CRASH -> "A node crashed";
             case Judgment.LOG_LINE -> "A node logged a failure";
-            case "program" -> "The program broke a rule";
+            case Judgment.PROGRAM -> "The program broke a rule";
             default -> "A rule is broken: " + rule;
         };
     }
@@ -50,8 +49,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
         // A broken rule without a recorded time is placed at the end of the history.
         long endNanos = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
         if (why != null) {
-            found.add(
-                    new Failure("", why.summary(), answerer(why), why.fromNanos(), why.toNanos()));
+            found.add(new Failure("", why.summary(), why.node(), why.fromNanos(), why.toNanos()));
         }
         for (JsonNode broken : run.results().path("brokenRules")) {
             String rule = broken.path("rule").asString("");
@@ -83,17 +81,6 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
         return requirement.isEmpty() ? "" : ". " + requirement;
     }
 
-    /** Returns the node that gave the last successful answer up to the violation, or "". */
-    private static String answerer(Counterexample why) {
-        return why.events().reversed().stream()
-                .filter(event -> event.type() == HistoryEvent.Type.OK)
-                .filter(event -> event.timeNanos() <= why.toNanos())
-                .map(HistoryEvent::node)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse("");
-    }
-
     private static String firstNamed(List<String> nodes, String words) {
         return Stream.of(words.split("[^\\w-]+")).filter(nodes::contains).findFirst().orElse("");
     }
@@ -114,8 +101,11 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
     Context context(RunFiles run, List<NodeLane> nodes, HistoryIndex history) {
         List<FaultSpan> faults = FaultSpan.of(history);
         List<String> surroundings =
-                new ArrayList<>(NodeLane.leaders(nodes, fromNanos / 1000, toNanos / 1000));
+                new ArrayList<>(Leadership.between(nodes, fromNanos / 1000, toNanos / 1000));
         surroundings.addAll(activeFaults(run, faults, history));
+        if (rule.startsWith(Judgment.LIVENESS)) {
+            surroundings.addAll(run.texts("stuckNodes"));
+        }
         return new Context(
                 node.isEmpty() ? "" : Situation.of(nodes, faults, node, toNanos), surroundings);
     }
@@ -146,42 +136,70 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
     private List<String> activeFaults(RunFiles run, List<FaultSpan> faults, HistoryIndex history) {
         List<String> words = new ArrayList<>();
         Set<String> withoutLeader = withoutLeader(run);
-        // A broken rule can end the run after the last event of the history.
-        long end =
-                Math.max(toNanos, history.size() == 0 ? 0 : history.timeNanos(history.size() - 1));
+        FaultSpan lastEvent = null;
         for (FaultSpan fault : faults) {
             // A fault counts from the moment it was requested, because it can have an effect before
             // it is proven.
-            if (fault.askedNanos() <= toNanos && fault.endNanos(end) >= fromNanos) {
+            if (fault.askedNanos() > toNanos || fault.status().equals("skipped")) {
+                continue;
+            }
+            if (fault.isSingleEvent()) {
+                lastEvent = fault;
+            } else if (!fault.isHealedAt(fromNanos) || !fault.healed()) {
                 words.add(
-                        String.format(
-                                Locale.ROOT,
-                                "%s %s: %s.%s",
-                                fault.kind(),
-                                period(fault, end),
-                                FaultWords.action(fault.action()),
-                                withoutLeader.contains(fault.name())
-                                        ? " No leader was known, so the fault hit a random node."
-                                        : ""));
+                        sentences(
+                                fault,
+                                fault.missedLeader() || withoutLeader.contains(fault.name())));
             }
         }
-        return words.isEmpty() ? List.of("No fault was active.") : words;
+        if (lastEvent != null) {
+            words.add(
+                    "The last event of the nemesis was "
+                            + lastEvent.kind()
+                            + (lastEvent.evidence().isEmpty()
+                                    ? ""
+                                    : " ("
+                                            + Value.shortened(
+                                                    String.join(", ", lastEvent.evidence()))
+                                            + ")")
+                            + ".");
+        }
+        // Another tool may have injected faults without recording them.
+        String none =
+                history.header().nodes().isEmpty()
+                        ? "The history records no fault up to then."
+                        : "No fault was active.";
+        return words.isEmpty() ? List.of(none) : words;
     }
 
-    private static String period(FaultSpan fault, long endNanos) {
-        double from = fault.askedNanos() / 1e9;
-        if (fault.status().equals("asked") && fault.healedNanos() < 0) {
-            return String.format(
-                    Locale.ROOT,
-                    "began at %.3f s and was still in progress when the run ended",
-                    from);
-        }
-        return String.format(
-                Locale.ROOT,
-                "was %s from %.3f s to %.3f s",
-                fault.isProven() ? "active" : "requested, but not proven,",
-                from,
-                fault.endNanos(endNanos) / 1e9);
+    private String sentences(FaultSpan fault, boolean withoutLeader) {
+        boolean healing = fault.healAskedNanos() >= 0 && fault.healAskedNanos() <= toNanos;
+        String from = seconds(fault.askedNanos());
+        String period =
+                healing
+                        ? (fault.tookEffect() ? "was active" : "was requested, but not proven,")
+                                + " from "
+                                + from
+                                + " to "
+                                + seconds(fault.healAskedNanos())
+                        : (fault.tookEffect()
+                                        ? "had been active since "
+                                        : "had been requested, but not proven, since ")
+                                + from;
+        return fault.kind()
+                + " "
+                + period
+                + ": "
+                + FaultWords.action(fault.action())
+                + "."
+                + (withoutLeader ? " No leader was known, so the fault hit a random node." : "")
+                + (healing && !(fault.healed() && fault.isHealedAt(toNanos + 1))
+                        ? " Its end was not proven by then."
+                        : "");
+    }
+
+    private static String seconds(long nanos) {
+        return String.format(Locale.ROOT, "%.3f s", nanos / 1e9);
     }
 
     /** Returns the faults that were meant for the leader, but began while no leader was known. */

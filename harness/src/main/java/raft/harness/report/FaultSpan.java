@@ -4,6 +4,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
+import raft.harness.faults.FaultOutcome;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,6 +22,8 @@ import java.util.Map;
  * @param evidence proof that the fault was active
  * @param healed whether the end of the fault was proven too
  * @param healEvidence proof that the fault is gone
+ * @param missedLeader whether the fault had an effect, but is not proven because it was meant for
+ *     the leader and none was known
  */
 public record FaultSpan(
         String name,
@@ -32,7 +35,8 @@ public record FaultSpan(
         long healedNanos,
         List<String> evidence,
         boolean healed,
-        List<String> healEvidence) {
+        List<String> healEvidence,
+        boolean missedLeader) {
     public FaultSpan {
         evidence = List.copyOf(evidence);
         healEvidence = List.copyOf(healEvidence);
@@ -43,17 +47,39 @@ public record FaultSpan(
         return status.equals("installed");
     }
 
-    /** Returns the name without its number, for example "kill-leader". */
-    public String kind() {
-        return name.replaceFirst(" #\\d+$", "");
+    /** Returns whether the fault's action is proven, even if it may have hit the wrong node. */
+    boolean tookEffect() {
+        return isProven() || missedLeader;
     }
 
     /**
-     * Returns when the healing of the fault finished, with or without proof. If it never finished,
-     * returns the end of the run.
+     * Returns whether another tool recorded this as a single event, without a beginning or an end.
+     */
+    boolean isSingleEvent() {
+        return status.equals("asked") && healedNanos == askedNanos;
+    }
+
+    /** Returns whether the healing had finished before a time, with or without proof. */
+    boolean isHealedAt(long nanos) {
+        return healedNanos >= 0 && healedNanos < nanos;
+    }
+
+    /** Returns the time up to which the fault is known to be active, but at most {@code nanos}. */
+    long activeUntil(long nanos) {
+        return healAskedNanos < 0 ? nanos : Math.min(nanos, healAskedNanos);
+    }
+
+    /** Returns the name without its number, for example "kill-leader". */
+    public String kind() {
+        return name.replaceFirst(" [#@]\\d+$", "");
+    }
+
+    /**
+     * Returns when the healing of the fault began, or the end of the run if it never did. The proof
+     * that the fault is gone can take much longer, for example if a node starts slowly.
      */
     public long endNanos(long runEndNanos) {
-        return healedNanos >= 0 ? healedNanos : runEndNanos;
+        return isSingleEvent() ? askedNanos : activeUntil(runEndNanos);
     }
 
     /** Returns the faults of a history, in the order in which they were requested. */
@@ -90,7 +116,8 @@ public record FaultSpan(
             spans.put(
                     name,
                     new FaultSpan(
-                            name, event.f(), "asked", at, -1, -1, at, words, false, List.of()));
+                            name, event.f(), "asked", at, -1, -1, at, words, false, List.of(),
+                            false));
             return;
         }
         String name = Value.plain(event.key());
@@ -108,7 +135,8 @@ public record FaultSpan(
                             -1,
                             List.of(),
                             false,
-                            List.of()));
+                            List.of(),
+                            false));
         } else if (old != null) {
             spans.put(name, changed(old, event, inject, at, words));
         }
@@ -133,7 +161,8 @@ public record FaultSpan(
                     -1,
                     words,
                     false,
-                    List.of());
+                    List.of(),
+                    FaultOutcome.NO_LEADER.equals(event.error()));
         }
         boolean asked = event.type() == Type.INVOKE;
         return new FaultSpan(
@@ -142,11 +171,13 @@ public record FaultSpan(
                 old.status,
                 old.askedNanos,
                 old.installedNanos,
-                asked ? at : old.healAskedNanos,
+                // A heal that was not proven is requested again at the end of the run.
+                asked && old.healAskedNanos < 0 ? at : old.healAskedNanos,
                 asked ? old.healedNanos : at,
                 old.evidence,
                 event.type() == Type.OK,
-                asked ? old.healEvidence : words);
+                asked ? old.healEvidence : words,
+                old.missedLeader);
     }
 
     private static List<String> words(Value value) {

@@ -41,8 +41,20 @@ record NodeLane(
     /**
      * @param role "leader", "follower", …, "down" if the node did not answer, or "" if it does not
      *     report its role
+     * @param term 0 if unknown
+     * @param sampled whether the lab only asked the node at this time, so that the change happened
+     *     earlier
      */
-    record Role(long micros, String role, long term) {}
+    record Role(long micros, String role, long term, boolean sampled) {
+        boolean isLeader() {
+            return role.equals("leader");
+        }
+
+        /** Returns whether the lab asked the node, but learned nothing. */
+        boolean isSilence() {
+            return sampled && (role.equals("down") || role.isEmpty());
+        }
+    }
 
     /**
      * @param topic "vote", "log", "commit", "truncate", "snapshot" or "config"
@@ -106,38 +118,6 @@ record NodeLane(
             problems.accept("the nodes' folders cannot be read: " + e.getMessage());
         }
         return lanes;
-    }
-
-    /**
-     * Describes the leaders in a part of a run, one sentence each. There can be several leaders at
-     * once, for example if an old leader is cut off.
-     */
-    static List<String> leaders(List<NodeLane> lanes, long fromMicros, long toMicros) {
-        List<String> words = new ArrayList<>();
-        for (NodeLane lane : lanes) {
-            for (int i = 0; i < lane.roles.size(); i++) {
-                Role role = lane.roles.get(i);
-                long end = i + 1 < lane.roles.size() ? lane.roles.get(i + 1).micros : -1;
-                if (role.role.equals("leader")
-                        && role.micros <= toMicros
-                        && (end < 0 || end >= fromMicros)) {
-                    words.add(
-                            String.format(
-                                    Locale.ROOT,
-                                    "%s was the leader of term %d from %s %s.",
-                                    lane.id,
-                                    role.term,
-                                    role.micros <= 0
-                                            ? "the start"
-                                            : String.format(
-                                                    Locale.ROOT, "%.3f s", role.micros / 1e6),
-                                    end < 0
-                                            ? "to the end"
-                                            : String.format(Locale.ROOT, "to %.3f s", end / 1e6)));
-                }
-            }
-        }
-        return words.isEmpty() ? List.of("No node was known to be the leader.") : words;
     }
 
     private static void lines(
@@ -227,8 +207,9 @@ record NodeLane(
                             ? new Role(
                                     micros,
                                     status.path("role").asString(""),
-                                    status.path("term").asLong(0))
-                            : new Role(micros, "down", 0));
+                                    status.path("term").asLong(0),
+                                    true)
+                            : new Role(micros, "down", 0, true));
         }
 
         private List<Change> changes(List<JsonNode> reported) {
@@ -299,10 +280,10 @@ record NodeLane(
             }
             Role last = roles.isEmpty() ? null : roles.getLast();
             if (change.topic.equals("role")) {
-                add(roles, new Role(change.micros, change.value, change.term));
+                add(roles, new Role(change.micros, change.value, change.term, false));
             } else if (last == null || change.term > last.term) {
                 // A node enters a newer term as a follower (§5.1).
-                add(roles, new Role(change.micros, "follower", change.term));
+                add(roles, new Role(change.micros, "follower", change.term, false));
             }
             return true;
         }

@@ -9,6 +9,7 @@ import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
 import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
+import raft.harness.judge.Judgment;
 
 import tools.jackson.databind.JsonNode;
 
@@ -319,6 +320,13 @@ public final class ReportPage {
                 more.add(words);
             }
         }
+        if (failures.stream()
+                .limit(1)
+                .noneMatch(first -> first.rule().startsWith(Judgment.LIVENESS))) {
+            more.addAll(run.texts("stuckNodes"));
+        }
+        more.addAll(run.texts("selfTest"));
+        run.texts("warnings").forEach(warning -> more.add("Warning: " + warning));
         list(out, more);
         return out.toString();
     }
@@ -352,8 +360,9 @@ public final class ReportPage {
             case "valid" ->
                     String.format(
                             Locale.ROOT,
-                            "All %,d operations are linearizable",
-                            results.path("operations").asLong(0));
+                            "All %,d operations are linearizable%s",
+                            results.path("operations").asLong(0),
+                            Summary.scope(run.texts("untested")));
             case "violation" ->
                     failures.isEmpty()
                             ? "The system under test is wrong"
@@ -518,7 +527,11 @@ public final class ReportPage {
                                     ? fault.askedNanos()
                                     : fault.installedNanos()));
             out.append("</td><td class=\"num\" data-l=\"to\">")
-                    .append(seconds(fault.healedNanos()));
+                    .append(
+                            seconds(
+                                    fault.healedNanos() < 0
+                                            ? -1
+                                            : fault.endNanos(fault.healedNanos())));
             out.append("</td><td data-l=\"active\">");
             proof(out, fault.isProven(), fault.status(), fault.evidence());
             out.append("</td><td data-l=\"healed\">");

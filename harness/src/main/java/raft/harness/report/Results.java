@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.Verdict;
 import raft.harness.judge.Outcome;
 
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Map;
  * @param explanation which operations contradict each other; null unless there is a violation
  * @param counterexample the smallest impossible part of the history that was found, as history
  *     lines; null unless there is a violation
+ * @param wrongAnswer index of the event with the answer that {@code explanation} calls wrong
  * @param reasons the other reasons for the verdict: broken rules, errors, and why the checker gave
  *     up. The conditions for enough evidence are in {@code gates}
  * @param brokenRules broken rules other than linearizability, with their times
@@ -32,6 +34,12 @@ import java.util.Map;
  *     info)
  * @param errors how often each error occurred
  * @param repeat the command that repeats the run
+ * @param untested operations that the verdict does not cover, because the system or the workload's
+ *     settings lack them; only "cas" so far
+ * @param warnings oddities that do not change the verdict
+ * @param stuckNodes if the cluster was stuck: which nodes stopped answering, and their last
+ *     exceptions
+ * @param selfTest if the self-test failed: its last events
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Results(
@@ -43,6 +51,7 @@ public record Results(
         @Nullable String system,
         @Nullable String explanation,
         @Nullable List<String> counterexample,
+        @Nullable Long wrongAnswer,
         List<String> reasons,
         List<BrokenRule> brokenRules,
         String linearizability,
@@ -54,7 +63,16 @@ public record Results(
         List<FaultResult> faults,
         List<LeaderResult> leaders,
         Availability availability,
-        String repeat) {
+        String repeat,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> untested,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> stuckNodes,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> selfTest) {
+
+    /** Returns the index of an explanation's wrong answer, or null if it is unknown. */
+    public static @Nullable Long wrongAnswer(Verdict.@Nullable Explanation why) {
+        return why == null || why.wrongAnswer() == null ? null : why.wrongAnswer().index();
+    }
 
     /**
      * A broken rule other than linearizability.

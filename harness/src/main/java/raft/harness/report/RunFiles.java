@@ -98,6 +98,11 @@ public final class RunFiles {
         return results;
     }
 
+    /** Returns a list of sentences from results.json; none if it has no such field. */
+    public List<String> texts(String field) {
+        return results.path(field).valueStream().map(text -> text.asString("")).toList();
+    }
+
     /** Returns whether the run has a verdict. */
     public boolean isFinished() {
         return results.has("verdict");

@@ -4,44 +4,54 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.FaultEffect;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Explains in a few sentences the situation of a node that gave a wrong answer: who was the leader,
- * and which fault kept the node from talking to the others.
+ * and which fault kept the node from talking to the others. It uses only what was recorded up to
+ * that answer, and leaves out what is not known.
  */
 final class Situation {
-    /**
-     * @param toNanos when the node stopped acting as the leader; Long.MAX_VALUE if it never did
-     */
-    private record Leadership(long fromNanos, long toNanos, String node, long term) {}
-
-    private final List<Leadership> leaderships = new ArrayList<>();
+    private final String node;
+    private final long nanos;
+    private final List<Leadership> leaderships;
     private final List<FaultSpan> faults;
     private final List<String> nodes;
 
-    private Situation(List<NodeLane> lanes, List<FaultSpan> faults) {
+    /** The node's latest role, or null if none is known. */
+    private final NodeLane.@Nullable Role ownRole;
+
+    /** Whether every node reports each change of its role. */
+    private final boolean complete;
+
+    private Situation(List<NodeLane> lanes, List<FaultSpan> faults, String node, long nanos) {
+        this.node = node;
+        this.nanos = nanos;
         this.faults = faults;
-        this.nodes = lanes.stream().map(NodeLane::id).toList();
-        for (NodeLane lane : lanes) {
-            for (int i = 0; i < lane.roles().size(); i++) {
-                NodeLane.Role role = lane.roles().get(i);
-                boolean last = i + 1 == lane.roles().size();
-                if (role.role().equals("leader")) {
-                    leaderships.add(
-                            new Leadership(
-                                    role.micros() * 1000,
-                                    last ? Long.MAX_VALUE : lane.roles().get(i + 1).micros() * 1000,
-                                    lane.id(),
-                                    role.term()));
-                }
-            }
-        }
-        leaderships.sort(Comparator.comparingLong(Leadership::term));
+        nodes = lanes.stream().map(NodeLane::id).toList();
+        leaderships = Leadership.upTo(lanes, nanos / 1000);
+        ownRole =
+                lanes.stream()
+                        .filter(lane -> lane.id().equals(node))
+                        .map(this::latestRole)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null);
+        complete =
+                lanes.stream()
+                        .map(this::latestRole)
+                        .allMatch(role -> role != null && !role.sampled());
+    }
+
+    private NodeLane.@Nullable Role latestRole(NodeLane lane) {
+        return lane.roles().reversed().stream()
+                .filter(role -> role.micros() <= nanos / 1000)
+                .findFirst()
+                .orElse(null);
     }
 
     /**
@@ -51,94 +61,179 @@ final class Situation {
      *     node
      */
     static String of(List<NodeLane> lanes, List<FaultSpan> faults, String node, long nanos) {
-        Situation situation = new Situation(lanes, faults);
-        String role = situation.role(node, nanos);
-        String hindrance = situation.hindrance(node, nanos);
-        if (role.isEmpty() || hindrance.isEmpty()) {
-            return role + (hindrance.isEmpty() ? "" : capital(hindrance) + ".");
+        return new Situation(lanes, faults, node, nanos).words();
+    }
+
+    private String words() {
+        Leadership own = believed();
+        Leadership successor = own == null ? null : successor(own);
+        String roles =
+                own == null ? asOther() : successor == null ? asLeader(own) : replaced(successor);
+        // What a node knew at the moment of its answer is certain only if it reports each change.
+        if (own != null && successor != null && !own.began().sampled()) {
+            String cause = hindrance(fault -> hides(fault, successor));
+            if (!cause.isEmpty()) {
+                return roles + " " + node + " did not know, because " + cause + ".";
+            }
         }
-        return role
-                + " "
-                + (situation.wasReplaced(node, nanos)
-                        ? node + " did not know, because " + hindrance
-                        : capital(hindrance))
-                + ".";
+        String hindrance = hindrance(fault -> !fault.isHealedAt(nanos));
+        return hindrance.isEmpty() ? roles : (roles + " " + capital(hindrance) + ".").strip();
     }
 
     private static String capital(String words) {
         return words.substring(0, 1).toUpperCase(Locale.ROOT) + words.substring(1);
     }
 
-    private boolean wasReplaced(String node, long nanos) {
-        Leadership newest = newest(nanos, null);
-        return newest != null && !newest.node.equals(node) && newest(nanos, node) != null;
-    }
-
-    /**
-     * Returns the leadership with the highest term that had begun by {@code nanos}. If {@code node}
-     * is not null, only that node counts.
-     */
-    private @Nullable Leadership newest(long nanos, @Nullable String node) {
-        Leadership newest = null;
+    /** Returns the leadership that the node still held in its own view, or null. */
+    private @Nullable Leadership believed() {
         for (Leadership one : leaderships) {
-            if (one.fromNanos <= nanos && (node == null || node.equals(one.node))) {
-                newest = one;
+            if (one.node().equals(node) && one.ended() == null) {
+                // A silent node keeps its role through a pause, but not through a restart.
+                boolean kept =
+                        one.silent() == null
+                                || faults.stream()
+                                        .anyMatch(fault -> held(fault, one).equals("paused"));
+                boolean restarted =
+                        faults.stream()
+                                .map(fault -> held(fault, one))
+                                .anyMatch(how -> !how.isEmpty() && !how.equals("paused"));
+                return kept && !restarted ? one : null;
             }
         }
-        return newest;
+        return null;
     }
 
-    private String role(String node, long nanos) {
-        Leadership newest = newest(nanos, null);
-        if (newest == null) {
+    /** Returns how a fault held the node during its leadership, as {@link FaultEffect#holds}. */
+    private String held(FaultSpan fault, Leadership own) {
+        boolean during =
+                fault.askedNanos() <= nanos && !fault.isHealedAt(own.began().micros() * 1000);
+        return during && !fault.status().equals("skipped")
+                ? new FaultEffect(fault.action()).holds(node)
+                : "";
+    }
+
+    /** Returns the first leadership of a later term, or null. Without terms, none is known. */
+    private @Nullable Leadership successor(Leadership own) {
+        return leaderships.stream()
+                .filter(
+                        one ->
+                                own.term() > 0
+                                        && one.term() > own.term()
+                                        && !one.node().equals(node))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private String replaced(Leadership successor) {
+        return successor.node()
+                + " had replaced "
+                + node
+                + " as leader "
+                + since(successor)
+                + " earlier.";
+    }
+
+    private String asLeader(Leadership own) {
+        if (!own.began().sampled()) {
+            return node + " had been the leader" + own.ofTerm() + " for " + since(own) + ".";
+        }
+        return node
+                + " had claimed to be the leader"
+                + own.ofTerm()
+                + " for "
+                + since(own)
+                + "."
+                + claims(" too");
+    }
+
+    /** Describes the leaders if the node was none, or if its role is unknown. */
+    private String asOther() {
+        if (leaderships.isEmpty()) {
             return "";
         }
-        if (newest.toNanos <= nanos && !wasReplaced(node, nanos)) {
-            long ago = nanos - newest.toNanos;
+        Leadership newest = leaderships.getLast();
+        if (complete && leaderships.stream().noneMatch(Leadership::isCurrent)) {
+            long ago = nanos - newest.lastMicros() * 1000;
             return "No node was the leader. "
-                    + newest.node
+                    + newest.node()
                     + " had led term "
-                    + newest.term
+                    + newest.term()
                     + " until "
                     + (ago < 1_000_000 ? "that moment." : duration(ago) + " earlier.");
         }
-        String since = duration(nanos - newest.fromNanos);
-        if (newest.node.equals(node)) {
-            return node + " had been the leader of term " + newest.term + " for " + since + ".";
-        }
-        return newest(nanos, node) == null
-                ? node
-                        + " was not the leader. "
-                        + newest.node
-                        + " had led term "
-                        + newest.term
-                        + " for "
-                        + since
-                        + "."
-                : newest.node + " had replaced " + node + " as leader " + since + " earlier.";
+        String own =
+                ownRole == null
+                                || ownRole.isLeader()
+                                || List.of("", "down").contains(ownRole.role())
+                        ? ""
+                        : node
+                                + (ownRole.sampled()
+                                        ? " was not the leader when it was last asked."
+                                        : " was not the leader.");
+        boolean leads =
+                newest.isCurrent() && !newest.began().sampled() && !newest.node().equals(node);
+        return (own
+                        + (leads
+                                ? " "
+                                        + newest.node()
+                                        + " had led term "
+                                        + newest.term()
+                                        + " for "
+                                        + since(newest)
+                                        + "."
+                                : claims("")))
+                .strip();
+    }
+
+    /** Returns a sentence for each other node that last said that it leads. */
+    private String claims(String too) {
+        return leaderships.stream()
+                .filter(one -> one.isCurrent() && !one.node().equals(node))
+                .map(
+                        one ->
+                                " "
+                                        + one.node()
+                                        + " had claimed to be the leader"
+                                        + one.ofTerm()
+                                        + too
+                                        + (too.isEmpty() ? "" : ",")
+                                        + " for "
+                                        + since(one)
+                                        + ".")
+                .collect(Collectors.joining());
+    }
+
+    private String since(Leadership one) {
+        long lasted = nanos - one.began().micros() * 1000;
+        return (one.began().sampled() && lasted >= 1_000_000 ? "at least " : "") + duration(lasted);
+    }
+
+    /** Returns whether a fault kept the news of a successor's election from the node. */
+    private boolean hides(FaultSpan fault, Leadership successor) {
+        FaultEffect effect = new FaultEffect(fault.action());
+        return !fault.isHealedAt(nanos)
+                && (effect.cuts(successor.node(), node) || effect.holds(node).equals("paused"));
     }
 
     /**
-     * Returns a clause that names the fault that kept a node from talking to the others, or "" if
-     * there is no such fault.
+     * Returns a clause that names a proven fault that kept the node from talking to the others, or
+     * "" if there is no such fault.
      */
-    private String hindrance(String node, long nanos) {
+    private String hindrance(Predicate<FaultSpan> wanted) {
         for (FaultSpan fault : faults) {
-            boolean over = fault.healedNanos() >= 0 && fault.healedNanos() < nanos;
-            if (fault.askedNanos() > nanos || over || fault.status().equals("skipped")) {
+            if (fault.askedNanos() > nanos || !fault.tookEffect() || !wanted.test(fault)) {
                 continue;
             }
             FaultEffect effect = new FaultEffect(fault.action());
-            List<String> unheard = others(node, other -> effect.cuts(other, node));
-            List<String> unreached = others(node, other -> effect.cuts(node, other));
-            String lasted = duration(nanos - fault.askedNanos());
-            String since = " for " + lasted;
+            List<String> unheard = others(other -> effect.cuts(other, node));
+            List<String> unreached = others(other -> effect.cuts(node, other));
+            String lasted = " for " + duration(fault.activeUntil(nanos) - fault.askedNanos());
             if (!unheard.isEmpty()) {
                 return fault.kind()
                         + (unheard.equals(unreached)
                                 ? " had cut " + node + " off from " + list(unheard)
                                 : " had dropped all messages from " + list(unheard) + " to " + node)
-                        + since;
+                        + lasted;
             }
             if (!unreached.isEmpty()) {
                 return fault.kind()
@@ -146,7 +241,7 @@ final class Situation {
                         + node
                         + " to "
                         + list(unreached)
-                        + since;
+                        + lasted;
             }
             if (!effect.holds(node).isEmpty()) {
                 return fault.kind()
@@ -155,14 +250,14 @@ final class Situation {
                         + " "
                         + node
                         + " "
-                        + lasted
+                        + duration(nanos - fault.askedNanos())
                         + " earlier";
             }
         }
         return "";
     }
 
-    private List<String> others(String node, Predicate<String> which) {
+    private List<String> others(Predicate<String> which) {
         return nodes.stream().filter(other -> !other.equals(node)).filter(which).toList();
     }
 

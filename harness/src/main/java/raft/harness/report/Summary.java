@@ -25,6 +25,16 @@ public final class Summary {
         if (results.operations() > 0) {
             addWhatHappened(results, lines);
         }
+        if (results.verdict().equals(Outcome.INSUFFICIENT_EVIDENCE.label())) {
+            results.gates().stream()
+                    .filter(gate -> !gate.passed())
+                    .forEach(gate -> lines.add("  NOT ENOUGH: " + gate.words()));
+        }
+        results.warnings().forEach(warning -> lines.add("  WARNING: " + warning));
+        if (!results.selfTest().isEmpty()) {
+            lines.add("The last operations of the self-test:");
+            lines.addAll(results.selfTest());
+        }
         if (results.explanation() != null) {
             lines.add("");
             lines.add("Why the history is not linearizable:");
@@ -42,6 +52,7 @@ public final class Summary {
         results.reasons().stream()
                 .skip(namesReason(results) ? 1 : 0)
                 .forEach(reason -> lines.add("  " + reason));
+        results.stuckNodes().forEach(fact -> lines.add("  " + fact));
         if (results.system() != null) {
             lines.add("Tested: " + results.system());
         }
@@ -113,11 +124,11 @@ public final class Summary {
                 && results.faults().stream().noneMatch(fault -> fault.healed().equals("never"))) {
             lines.add("  no success after the last heal");
         }
-        if (results.verdict().equals(Outcome.INSUFFICIENT_EVIDENCE.label())) {
-            results.gates().stream()
-                    .filter(gate -> !gate.passed())
-                    .forEach(gate -> lines.add("  NOT ENOUGH: " + gate.words()));
-        }
+    }
+
+    /** Returns the words that limit a valid verdict to what was tested, or "". */
+    static String scope(List<String> untested) {
+        return untested.contains("cas") ? " (reads and writes only)" : "";
     }
 
     /** Returns whether the line with the verdict already contains the first reason. */
@@ -135,8 +146,10 @@ public final class Summary {
         return switch (Outcome.of(results.verdict())) {
             case VALID ->
                     String.format(
-                            "VALID: %d operations are linearizable (checked in %.2f s).",
-                            results.operations(), results.checkSeconds());
+                            "VALID%s: %d operations are linearizable (checked in %.2f s).",
+                            scope(results.untested()),
+                            results.operations(),
+                            results.checkSeconds());
             case VIOLATION ->
                     "VIOLATION: the history is not linearizable; the system under test is wrong.";
             case UNKNOWN -> "UNKNOWN: the check ended without a verdict.";

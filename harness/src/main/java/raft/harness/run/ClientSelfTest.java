@@ -1,11 +1,14 @@
 package raft.harness.run;
 
+import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
+import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Outcomes;
 import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -22,9 +26,10 @@ import java.util.Set;
  * Tests the client of a third-party system before a run, so that the client's bugs are not blamed
  * on the system.
  *
- * <p>The test takes about three seconds. It uses its own keys and leaves no trace in the history.
- * It finds the mistakes that look like a bug of the system: a write that is reported as failed but
- * takes effect, a compare-and-set that is not atomic, and values that change in transit.
+ * <p>The test takes about three seconds. It uses its own keys and leaves no trace in the run's
+ * history. It cannot tell a wrong client from a store that is wrong even without faults. It finds
+ * the mistakes that look like a bug of the system: a write that is reported as failed but takes
+ * effect, a compare-and-set that is not atomic, and values that change in transit.
  */
 final class ClientSelfTest {
     /** The lowest key of this test. Workloads use only lower keys. */
@@ -43,6 +48,20 @@ final class ClientSelfTest {
 
     /** How long a read may lag behind a write. Some systems have stale reads on purpose. */
     private static final long LAG_NANOS = 1_000_000_000;
+
+    /** The timeout with which the test learns how long the answers of a slow system take. */
+    private static final long PATIENT_NANOS = 20_000_000_000L;
+
+    /**
+     * @param wrong what went wrong, as one sentence; "" if nothing
+     * @param isSlow whether the only problem is that answers take longer than the timeout
+     * @param events the operations of the test
+     */
+    record Result(String wrong, boolean isSlow, List<HistoryEvent> events) {}
+
+    private final Chronicle chronicle = new Chronicle();
+    private final List<HistoryEvent> events = new ArrayList<>();
+    private boolean isSlow;
 
     private final Cluster cluster;
     private final long timeoutNanos;
@@ -74,12 +93,11 @@ final class ClientSelfTest {
      * Runs the test. No fault may be active when it starts.
      *
      * @param functions the operations of the workload
-     * @return what the client did wrong, as one sentence; "" if nothing
      */
-    static String run(Cluster cluster, Set<String> functions, long timeoutNanos)
+    static Result run(Cluster cluster, Set<String> functions, long timeoutNanos)
             throws InterruptedException {
         if (!functions.containsAll(Set.of("read", "write"))) {
-            return "";
+            return new Result("", false, List.of());
         }
         ClientSelfTest test = new ClientSelfTest(cluster, timeoutNanos);
         try {
@@ -91,9 +109,9 @@ final class ClientSelfTest {
                 test.failedWritesNeverHappen();
                 test.awaitEndOfElections();
             }
-            return "";
+            return new Result("", false, test.events);
         } catch (WrongException e) {
-            return String.valueOf(e.getMessage());
+            return new Result(String.valueOf(e.getMessage()), test.isSlow, test.events);
         }
     }
 
@@ -151,8 +169,7 @@ final class ClientSelfTest {
     }
 
     private static boolean isUnequal(Completion.Operation ended) {
-        return ended.type() == Type.FAIL
-                && String.valueOf(ended.error()).startsWith(Ending.COMPARE_FAILED.error(""));
+        return ended.type() == Type.FAIL && Ending.COMPARE_FAILED.isIn(ended.error());
     }
 
     /**
@@ -243,6 +260,9 @@ final class ClientSelfTest {
                 uncertain.add(value);
             }
             if (cluster.nowNanos() > deadlineNanos) {
+                if (Outcomes.isTimeout(ended.error())) {
+                    measure(f, key);
+                }
                 throw new WrongException(
                         "no "
                                 + f
@@ -252,6 +272,38 @@ final class ClientSelfTest {
                                 + ended.error());
             }
             pause();
+        }
+    }
+
+    /** Throws if an operation succeeds when it may take longer than the timeout. */
+    private void measure(String f, Value key) throws InterruptedException, WrongException {
+        long startNanos = cluster.nowNanos();
+        List<Invocation> patient = new ArrayList<>();
+        for (String node : cluster.nodes()) {
+            Value value = f.equals("read") ? Value.NIL : next();
+            patient.add(
+                    new Invocation(
+                            ++lastProcess, node, f, key, value, timeoutNanos + PATIENT_NANOS));
+        }
+        int before = events.size();
+        all(patient);
+        long nanos =
+                events.subList(before, events.size()).stream()
+                        .filter(event -> event.type() == Type.OK)
+                        .mapToLong(event -> event.timeNanos() - startNanos)
+                        .findFirst()
+                        .orElse(0);
+        isSlow = nanos > timeoutNanos;
+        if (isSlow) {
+            throw new WrongException(
+                    String.format(
+                            Locale.ROOT,
+                            "a %s takes %.1f s, but clients give up after %d ms (--timeout); add"
+                                    + " --timeout %ds, and lower --rate",
+                            f,
+                            nanos / 1e9,
+                            timeoutNanos / 1_000_000,
+                            2 * nanos / 1_000_000_000 + 1));
         }
     }
 
@@ -266,12 +318,16 @@ final class ClientSelfTest {
 
     /** Runs operations at the same time and returns their completions, in the same order. */
     private List<Completion.Operation> all(List<Invocation> asked) throws InterruptedException {
-        asked.forEach(cluster::invoke);
+        for (Invocation one : asked) {
+            events.add(chronicle.invoked(one, cluster.nowNanos()));
+            cluster.invoke(one);
+        }
         Map<Long, Completion.Operation> ended = new HashMap<>();
         while (ended.size() < asked.size()) {
             if (cluster.poll(Long.MAX_VALUE) instanceof Completion.Operation operation) {
                 long process = operation.invocation().process();
                 ended.put(process, operation);
+                events.add(chronicle.ended(operation, cluster.nowNanos()));
                 if (operation.type() == Type.INFO) {
                     // As in a run, the client continues as a new process.
                     processes.values().remove(process);

@@ -30,6 +30,7 @@ final class ClusterState {
     private long leaderTerm;
     private long newestTerm;
     private boolean wasObserved;
+    private boolean countsTerms;
     private long newestCommitIndex;
     private List<String> voters;
     private long acknowledgedCount;
@@ -81,6 +82,11 @@ final class ClusterState {
     /** Returns whether any node has reported a term. */
     boolean seesTerms() {
         return newestTerm > 0;
+    }
+
+    /** Returns whether the terms are only the lab's own count of leaders. */
+    boolean countsTerms() {
+        return countsTerms;
     }
 
     View view() {
@@ -209,6 +215,7 @@ final class ClusterState {
         long votersKnownAt = -1;
         for (NodeStatus node : nodes) {
             newestTerm = Math.max(newestTerm, node.term());
+            countsTerms |= node.termIsCounted();
             newestCommitIndex = Math.max(newestCommitIndex, node.commitIndex());
             if (node.reachable()) {
                 commitIndexes.put(node.node(), node.commitIndex());

@@ -4,11 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
+import raft.checker.history.Value;
 import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Outcomes;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
@@ -477,8 +479,23 @@ public final class Interpreter {
             recoveringSinceNanos = RunRecord.isDecided(event) ? -1 : recoveringSinceNanos;
             vainWriteCount++;
         }
+        if (lacksCas(event)) {
+            workload.dropCas();
+        }
         workload.completed(event);
         return event;
+    }
+
+    /**
+     * Returns whether a completion shows that the system has no compare-and-set. A cas of a missing
+     * key shows nothing, because Maelstrom's protocol cannot express it.
+     */
+    private boolean lacksCas(HistoryEvent event) {
+        return event.f().equals("cas")
+                && Outcomes.Ending.NOT_SUPPORTED.isIn(event.error())
+                && event.value() instanceof Value.Seq(List<Value> pair)
+                && !(pair.getFirst() instanceof Value.Nil)
+                && record.decided("cas") == 0;
     }
 
     // ---- Faults ----
@@ -647,6 +664,9 @@ public final class Interpreter {
                 state.leader(),
                 state.leaderTerm(),
                 state.mustElect(resolved.action()),
+                fault.target() == Target.LEADER
+                        && state.leader() == null
+                        && cluster.nodes().size() > 1,
                 now());
         write(chronicle.faultAsked(resolved, true, now()));
         if (isWithoutAim(fault)) {
@@ -683,7 +703,11 @@ public final class Interpreter {
 
     private void faultChanged(Completion.FaultChange change) {
         ActiveFault resolved = activeFault(change.faultId());
-        write(chronicle.faultChanged(resolved, change.injected(), change.outcome(), now()));
+        write(
+                change.injected() && record.missedLeader(change)
+                        ? chronicle.leaderMissed(resolved, change.outcome(), now())
+                        : chronicle.faultChanged(
+                                resolved, change.injected(), change.outcome(), now()));
         PlannedFault fault = (change.injected() ? installing : healing).remove(change.faultId());
         if (fault == null) {
             throw new IllegalStateException("unexpected result for a fault: " + change);
@@ -741,7 +765,10 @@ public final class Interpreter {
         inForce.values().forEach(fault -> faults.add(activeFault(fault.id()).kind()));
         String leader =
                 state.leader() != null
-                        ? "  " + state.leader() + " leads term " + state.leaderTerm()
+                        ? "  "
+                                + state.leader()
+                                + " leads"
+                                + (state.countsTerms() ? "" : " term " + state.leaderTerm())
                         : state.seesTerms() ? "  no leader" : "";
         // The line fits into 80 columns with one active fault.
         return String.format(

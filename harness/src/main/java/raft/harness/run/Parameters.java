@@ -18,6 +18,7 @@ import java.util.List;
  * @param plantedBug id of the planted bug, or null for the correct node
  * @param faults the requested fault families, kinds and recipes, in the order of the command line
  * @param logFailures patterns of log lines that count as violations, in addition to crash reports
+ * @param selfTest whether the client of another system is tested before the run
  * @param planFile file that the fault plan came from, or null if it was generated from the seed
  * @param repeat the exact command that repeats the run
  * @param versions versions of the lab, Java and the operating system
@@ -34,6 +35,7 @@ public record Parameters(
         String workload,
         List<String> faults,
         List<String> logFailures,
+        boolean selfTest,
         @Nullable String planFile,
         long timeMillis,
         double rate,

@@ -7,11 +7,13 @@ import raft.checker.Checker;
 import raft.checker.EventLine;
 import raft.checker.Verdict;
 import raft.checker.history.History;
+import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.model.Models;
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.Exit;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.SlowStep;
@@ -31,6 +33,7 @@ import raft.harness.judge.RunRecord;
 import raft.harness.judge.SelfChecking;
 import raft.harness.report.ReportPage;
 import raft.harness.report.Results;
+import raft.harness.report.ShortPath;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 
@@ -44,6 +47,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -93,6 +97,9 @@ public final class TestRun {
      */
     private static final long RECIPES_MILLIS_MIN = 30_000;
 
+    private static final String SELF_TEST_FILE = "self-test.jsonl";
+    private static final int SELF_TEST_EVENTS_SHOWN = 8;
+
     private static final Duration FINAL_PHASE = Duration.ofSeconds(30);
 
     private final Parameters parameters;
@@ -108,6 +115,11 @@ public final class TestRun {
     private Verdict.@Nullable Violation foundDuringRun;
     private double secondsToFirstOperation = -1;
     private String version = "";
+    private @Nullable Gate noFaults;
+    private List<Exit> exits = List.of();
+    private List<String> warnings = List.of();
+    private List<String> stuckNodes = List.of();
+    private List<String> selfTest = List.of();
 
     /** When the workload began, on the clock of {@link Cluster#utcMillis}. */
     private long startMillis;
@@ -230,21 +242,16 @@ public final class TestRun {
     private void work(ClusterStarter starter) throws InterruptedException {
         try (Cluster cluster = starter.start(folder.path(), progress)) {
             version = cluster.version();
+            if (!hasPossibleFault(cluster)) {
+                return;
+            }
             if (drawsPlan) {
                 drawPlan(cluster);
             }
             if (!clientIsRight(cluster)) {
                 return;
             }
-            HistoryHeader header =
-                    new HistoryHeader(
-                            HistoryHeader.SCHEMA,
-                            parameters.run(),
-                            workload.name(),
-                            workload.model(),
-                            cluster.nodes(),
-                            parameters.seed());
-            try (HistoryWriter history = new HistoryWriter(folder.historyFile(), header)) {
+            try (HistoryWriter history = new HistoryWriter(folder.historyFile(), header(cluster))) {
                 interpret(cluster, history);
             }
         } catch (ClusterException e) {
@@ -265,6 +272,42 @@ public final class TestRun {
                 fail("plan.json could not be written: " + e.getMessage());
             }
         }
+    }
+
+    private HistoryHeader header(Cluster cluster) {
+        return new HistoryHeader(
+                HistoryHeader.SCHEMA,
+                parameters.run(),
+                workload.name(),
+                workload.model(),
+                cluster.nodes(),
+                parameters.seed());
+    }
+
+    /** Returns false if faults were asked for, but the cluster supports none of them. */
+    private boolean hasPossibleFault(Cluster cluster) {
+        // A program's saved plan may kill it, even if new plans do not.
+        if (!drawsPlan && parameters.cluster().equals(PROGRAMS)) {
+            return true;
+        }
+        Map<FaultKind, String> impossible = new EnumMap<>(FaultKind.class);
+        if (!cluster.whyNoLeader().isEmpty()) {
+            FaultKind.forLeader().forEach(kind -> impossible.put(kind, cluster.whyNoLeader()));
+        }
+        boolean alone = cluster.nodes().size() + cluster.spares().size() == 1;
+        // Maelstrom runs a single program with --nemesis partition, and its command lines work
+        // here.
+        if (alone && drawsPlan && !parameters.cluster().equals(PROGRAMS)) {
+            Stream.of(FaultKind.values())
+                    .filter(FaultKind::needsSeveralNodes)
+                    .forEach(kind -> impossible.put(kind, "they need several nodes"));
+        }
+        impossible.putAll(cluster.impossible());
+        if (!choice.isImpossible(impossible.keySet())) {
+            return true;
+        }
+        noFaults = Gate.noFaultIsPossible(choice.impossible(impossible));
+        return false;
     }
 
     /**
@@ -330,22 +373,48 @@ public final class TestRun {
      * Our node and the user's programs are tested with the lab's clients, which have their own
      * tests.
      */
-    private boolean clientIsRight(Cluster cluster) throws InterruptedException {
-        if (parameters.system().equals(OUR_PROTOCOL) || parameters.cluster().equals(PROGRAMS)) {
+    private boolean clientIsRight(Cluster cluster) throws InterruptedException, IOException {
+        if (!parameters.selfTest()
+                || parameters.system().equals(OUR_PROTOCOL)
+                || parameters.cluster().equals(PROGRAMS)) {
             return true;
         }
-        String wrong;
+        ClientSelfTest.Result result;
         try (var _ = new SlowStep("testing the client", progress)) {
-            wrong =
+            result =
                     ClientSelfTest.run(
                             cluster,
                             Set.copyOf(workload.functions()),
                             parameters.operationTimeoutMillis() * 1_000_000);
         }
-        if (!wrong.isEmpty()) {
-            fail("the client of " + parameters.system() + " failed its self-test: " + wrong);
+        if (result.wrong().isEmpty()) {
+            return true;
         }
-        return wrong.isEmpty();
+        Path saved = folder.path().resolve(SELF_TEST_FILE);
+        List<HistoryEvent> events = result.events();
+        HistoryWriter.write(saved, new History(header(cluster), events));
+        if (result.isSlow()) {
+            fail(result.wrong());
+            return false;
+        }
+        selfTest =
+                events.stream()
+                        .skip(Math.max(0, events.size() - SELF_TEST_EVENTS_SHOWN))
+                        .map(
+                                event ->
+                                        EventLine.of(event)
+                                                + (event.error() == null
+                                                        ? ""
+                                                        : "  " + event.error()))
+                        .toList();
+        fail(
+                "the self-test before the run failed, so either the client or the store "
+                        + parameters.system()
+                        + " is wrong: "
+                        + result.wrong());
+        fail("its operations are saved in " + ShortPath.of(saved));
+        fail("if the client is right, add --no-self-test to test the store anyway");
+        return false;
     }
 
     private void historyFailed(IOException cause) {
@@ -430,6 +499,7 @@ public final class TestRun {
             judgments.addAll(cluster instanceof SelfChecking ? findings(cluster) : broken);
             cluster.crashes()
                     .forEach(line -> judgments.add(Judgment.violation(Judgment.CRASH, line)));
+            exits = cluster.exits();
         }
         if (stopRequested.getAsBoolean()) {
             fail("the run was interrupted; only the part recorded so far was judged");
@@ -476,7 +546,7 @@ public final class TestRun {
             judgments.add(Judgment.of(verdict));
         }
         judgeNodes();
-        List<Gate> gates = recorded ? gates() : List.of();
+        List<Gate> gates = recorded ? gates() : Stream.ofNullable(noFaults).toList();
         gates.forEach(gate -> judgments.add(gate.judgment()));
         Results results = results(verdict, gates, checkSeconds);
         try {
@@ -547,13 +617,24 @@ public final class TestRun {
         if (states != null) {
             judgments.add(states.judgment());
         }
-        if (parameters.cluster().equals(PROGRAMS)) {
+        boolean programs = parameters.cluster().equals(PROGRAMS);
+        if (programs) {
             // The lab never damages the disks of programs, so a stuck cluster is a violation.
             judgments.add(record.liveness());
-            return; // No need to search the logs: the cluster has reported the crashes.
         }
         try {
-            judgments.addAll(NodeLogs.findings(folder.path(), parameters.logFailures()));
+            boolean ours = parameters.system().equals(OUR_PROTOCOL) && parameters.image() == null;
+            NodeLogs logs = NodeLogs.read(folder.path(), parameters.logFailures(), exits, ours);
+            // A cluster of programs reports its crashes itself, with their causes.
+            boolean crashed =
+                    judgments.stream().anyMatch(one -> one.rule().equals(Judgment.PROGRAM));
+            judgments.addAll(programs ? List.of() : logs.findings());
+            warnings = crashed || record.invokedCount() == 0 ? List.of() : logs.warnings();
+            if (record.stuckNanos > 0
+                    || judgments.stream()
+                            .anyMatch(one -> one.rule().startsWith(Judgment.LIVENESS))) {
+                stuckNodes = record.silences().describe(logs.lastExceptions());
+            }
         } catch (IOException | UncheckedIOException e) {
             fail("the nodes' logs could not be read: " + e.getMessage());
         }
@@ -600,6 +681,7 @@ public final class TestRun {
                 explanation == null
                         ? null
                         : explanation.events().stream().map(EventLine::of).toList(),
+                Results.wrongAnswer(explanation),
                 reasons(),
                 brokenRules(),
                 switch (verdict) {
@@ -631,7 +713,11 @@ public final class TestRun {
                         millis(record.firstOkNanos()),
                         millis(record.longestUnavailableNanos()),
                         millis(record.recoveryNanos())),
-                parameters.repeat());
+                parameters.repeat(),
+                workload.functions().equals(List.of("read", "write")) ? List.of("cas") : List.of(),
+                warnings,
+                stuckNodes,
+                selfTest);
     }
 
     /** Returns what was tested, for example "etcd 3.5.16" or the name of an image. */
@@ -655,6 +741,7 @@ public final class TestRun {
     }
 
     private static Results.FaultResult faultResult(RunRecord.FaultRecord fault) {
+        FaultOutcome injected = fault.reported();
         return new Results.FaultResult(
                 fault.planned.id(),
                 fault.planned.kind().label(),
@@ -664,8 +751,8 @@ public final class TestRun {
                 millis(fault.installedNanos),
                 millis(fault.healAskedNanos),
                 millis(fault.healedNanos),
-                status(fault.injected),
-                fault.injected == null ? List.of() : fault.injected.evidence(),
+                status(injected),
+                injected == null ? List.of() : injected.evidence(),
                 status(fault.healed),
                 fault.healed == null ? List.of() : fault.healed.evidence(),
                 millis(fault.longestUnavailableNanos),

@@ -38,6 +38,11 @@ final class BurstyWorkload implements Workload {
     }
 
     @Override
+    public void dropCas() {
+        workload.dropCas();
+    }
+
+    @Override
     public void completed(HistoryEvent completion) {
         workload.completed(completion);
     }

@@ -78,6 +78,7 @@ public final class RegisterWorkload implements Workload {
     private final Map<Value, Value> newestSeen = new HashMap<>();
     private long writtenCount;
     private long nextStartNanos;
+    private int casPercent;
 
     /**
      * @param concurrency number of client threads; after an unknown outcome, the thread of process
@@ -91,6 +92,7 @@ public final class RegisterWorkload implements Workload {
         this.name = name;
         this.concurrency = concurrency;
         this.options = options;
+        this.casPercent = options.casPercent;
         this.random = new SplittableRandom(seed);
         this.keys =
                 new ActiveKeys(
@@ -115,8 +117,21 @@ public final class RegisterWorkload implements Workload {
         if (options.readPercent == 100) {
             return List.of("read");
         }
-        int writePercent = 100 - options.readPercent - options.casPercent;
-        return writePercent == 0 ? List.of("read", "cas") : List.of("read", "write", "cas");
+        if (casPercent == 0) {
+            return List.of("read", "write");
+        }
+        return writes() ? List.of("read", "write", "cas") : List.of("read", "cas");
+    }
+
+    private boolean writes() {
+        return options.readPercent + casPercent < 100;
+    }
+
+    @Override
+    public void dropCas() {
+        if (writes()) {
+            casPercent = 0;
+        }
     }
 
     @Override
@@ -144,7 +159,7 @@ public final class RegisterWorkload implements Workload {
             return new Operation("read", key, Value.NIL);
         }
         Value fresh = Value.of(++writtenCount);
-        if (percent < options.readPercent + options.casPercent) {
+        if (percent < options.readPercent + casPercent) {
             return new Operation("cas", key, Value.of(expected(key), fresh));
         }
         return new Operation("write", key, fresh);

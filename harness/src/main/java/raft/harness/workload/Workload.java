@@ -29,6 +29,12 @@ public interface Workload {
      */
     Next next(long nowNanos, List<Long> freeProcesses);
 
+    /**
+     * Asks the workload to stop sending compare-and-sets, because the system has none. A workload
+     * that cannot test anything without them ignores this. {@link #functions} shows the result.
+     */
+    default void dropCas() {}
+
     /** Reports the completion of an operation, so that later operations can depend on it. */
     void completed(HistoryEvent completion);
 

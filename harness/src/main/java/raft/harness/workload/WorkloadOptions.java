@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * @param burstMillis 0 for a steady load; otherwise clients work for this time at twice the rate,
  *     then rest for the same time
  * @param sessions whether clients use sessions in the workload named {@code retries}
+ * @param cas whether clients send compare-and-sets in the workload named {@code register}
  */
 public record WorkloadOptions(
         int keys,
@@ -23,7 +24,18 @@ public record WorkloadOptions(
         int readPercent,
         int hotPercent,
         int burstMillis,
-        boolean sessions) {
+        boolean sessions,
+        boolean cas) {
+
+    WorkloadOptions(
+            int keys,
+            int operationsPerKey,
+            int readPercent,
+            int hotPercent,
+            int burstMillis,
+            boolean sessions) {
+        this(keys, operationsPerKey, readPercent, hotPercent, burstMillis, sessions, true);
+    }
 
     /**
      * Returns these options with the changes in {@code words}.
@@ -50,12 +62,13 @@ public record WorkloadOptions(
                         number(given, "reads", readPercent, 0, 100),
                         number(given, "hot", hotPercent, 0, 100),
                         number(given, "burst", burstMillis, 0, 3_600_000),
-                        onOff(given, "sessions", sessions));
+                        onOff(given, "sessions", sessions),
+                        onOff(given, "cas", cas));
         if (!given.isEmpty()) {
             throw new IllegalArgumentException(
                     "a workload has no option '"
                             + given.keySet().iterator().next()
-                            + "'; choose from keys, per-key, reads, hot, burst, sessions");
+                            + "'; choose from keys, per-key, reads, hot, burst, sessions, cas");
         }
         return chosen;
     }

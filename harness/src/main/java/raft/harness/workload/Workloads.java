@@ -144,14 +144,18 @@ public final class Workloads {
         int colon = text.indexOf(':');
         String name = colon < 0 ? text : text.substring(0, colon);
         WorkloadOptions usual = entry(name).usual;
-        return new Spec(name, text, colon < 0 ? usual : usual.with(text.substring(colon + 1)));
+        WorkloadOptions options = colon < 0 ? usual : usual.with(text.substring(colon + 1));
+        if (!options.cas() && !name.equals("register")) {
+            throw new IllegalArgumentException("only the workload register has the option cas=off");
+        }
+        return new Spec(name, text, options);
     }
 
     // ---- The catalogue
 
     private static Workload register(Draft draft) {
         WorkloadOptions options = draft.spec.options();
-        int casPercent = Math.min(35, 100 - options.readPercent());
+        int casPercent = options.cas() ? Math.min(35, 100 - options.readPercent()) : 0;
         return registers(draft, "register", casPercent);
     }
 

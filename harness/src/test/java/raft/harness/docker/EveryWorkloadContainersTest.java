@@ -82,6 +82,7 @@ final class EveryWorkloadContainersTest {
                         workload,
                         List.of(),
                         List.of(),
+                        true,
                         null,
                         timeMillis,
                         rate,
@@ -105,7 +106,7 @@ final class EveryWorkloadContainersTest {
         assertThat(results.faults())
                 .extracting(Results.FaultResult::healed)
                 .containsExactly("installed");
-        assertThat(NodeLogs.findings(folder, List.of())).isEmpty();
+        assertThat(NodeLogs.read(folder, List.of(), List.of(), true).findings()).isEmpty();
     }
 
     /**

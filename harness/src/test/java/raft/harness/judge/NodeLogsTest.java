@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import raft.harness.cluster.Exit;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,18 +15,84 @@ import java.nio.file.Path;
 import java.util.List;
 
 final class NodeLogsTest {
+    private static final List<Exit> ENDED = List.of(new Exit("db1", 0, Long.MAX_VALUE));
+    private static final String TRACEBACK =
+            "Traceback (most recent call last):\n  File \"s.py\", line 3\n    serve()\n";
+
     @TempDir private Path folder;
+
+    private NodeLogs read(String log, List<Exit> exits, String... patterns) throws IOException {
+        Files.writeString(
+                Files.createDirectories(folder.resolve("nodes/db1")).resolve("node.log"), log);
+        return NodeLogs.read(folder, List.of(patterns), exits, false);
+    }
 
     @Test
     void crashesAndUserDefinedPatternsAreFound() throws IOException {
-        Path node = Files.createDirectories(folder.resolve("nodes/db1"));
-        Files.writeString(
-                node.resolve("node.log"), "started\npanic: out of order\n at x\nWARN checksum\n");
+        String log = "started\npanic: out of order\n at x\nWARN checksum\n";
 
-        assertThat(NodeLogs.findings(folder, List.of("check.um")))
+        assertThat(read(log, ENDED, "check.um").findings())
                 .containsExactly(
-                        Judgment.violation(Judgment.CRASH, "db1 panic: out of order |  at x"),
+                        Judgment.violation(Judgment.CRASH, "db1 panic: out of order"),
                         Judgment.violation(Judgment.LOG_LINE, "db1 WARN checksum"));
-        assertThat(NodeLogs.findings(folder, List.of())).hasSize(1);
+        assertThat(read(log, ENDED).findings()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "Traceback (most recent call last):#  File x#    y#EOFError: hung up | EOFError:"
+                        + " hung up",
+                "Exception in thread Thread-3:#Traceback (most recent call last):#  File x#EOFError"
+                        + " | EOFError",
+                "Exception in thread \"pool-1\" java.io.EOFException#  at A.b | Exception in thread"
+                        + " \"pool-1\" java.io.EOFException",
+                "thread 'worker' panicked at a.rs:4:5:#reset | thread 'worker' panicked at"
+                        + " a.rs:4:5: reset",
+                "panic: recovered#goroutine 7 [running]: | panic: recovered"
+            })
+    void anExceptionOfAProcessThatKeepsServingIsAWarning(String log, String quoted)
+            throws IOException {
+        NodeLogs logs = read(log.replace('#', '\n'), List.of());
+
+        assertThat(logs.findings()).isEmpty();
+        assertThat(logs.warnings())
+                .containsExactly(
+                        "db1 printed an exception that did not end its process: " + quoted);
+        assertThat(logs.lastExceptions()).containsEntry("db1", quoted);
+    }
+
+    @Test
+    void theUserCanMakeAnyExceptionAViolation() throws IOException {
+        assertThat(read(TRACEBACK + "EOFError\n", List.of(), "Traceback").findings())
+                .extracting(Judgment::rule)
+                .containsExactly(Judgment.LOG_LINE);
+    }
+
+    @Test
+    void onlyTheLastExceptionOfTheProcessThatEndedIsItsCrash() throws IOException {
+        String first = TRACEBACK + "EOFError\n" + TRACEBACK + "KeyError: 7\n";
+        NodeLogs logs =
+                read(
+                        first + TRACEBACK + "BrokenPipeError\n",
+                        List.of(new Exit("db1", 0, first.length())));
+
+        assertThat(logs.findings())
+                .containsExactly(Judgment.violation(Judgment.CRASH, "db1 KeyError: 7"));
+        assertThat(logs.warnings())
+                .singleElement()
+                .asString()
+                .contains("2 exceptions")
+                .endsWith("BrokenPipeError");
+    }
+
+    @Test
+    void ourNodeNeedsAllItsThreads() throws IOException {
+        read("Exception in thread \"apply\" java.lang.AssertionError\n", List.of());
+
+        assertThat(NodeLogs.read(folder, List.of(), List.of(), true).findings())
+                .extracting(Judgment::rule)
+                .containsExactly(Judgment.CRASH);
     }
 }

@@ -179,7 +179,7 @@ final class ReportPageTest {
                 {"verdict":"violation","brokenRules":[{"rule":"durability","words":"n1 forgot"}]}
                 """);
         assertThat(page())
-                .contains("was still in progress when the run ended", "must save its term");
+                .contains("had been requested, but not proven, since", "must save its term");
     }
 
     @Test

@@ -9,9 +9,9 @@ import java.util.List;
 final class SituationTest {
     private static final List<NodeLane> NODES =
             List.of(
-                    node("n1", new NodeLane.Role(1_000_000, "leader", 1)),
-                    node("n2", new NodeLane.Role(3_000_000, "leader", 2)),
-                    node("n3", new NodeLane.Role(0, "follower", 1)));
+                    node("n1", new NodeLane.Role(1_000_000, "leader", 1, false)),
+                    node("n2", new NodeLane.Role(3_000_000, "leader", 2, false)),
+                    node("n3", new NodeLane.Role(0, "follower", 1, false)));
 
     private static NodeLane node(String id, NodeLane.Role... roles) {
         return new NodeLane(id, List.of(roles), new NearFailure<>(0, 1), List.of(), List.of());
@@ -29,7 +29,8 @@ final class SituationTest {
                 toSeconds < 0 ? -1 : (long) (toSeconds * 1e9),
                 List.of(),
                 true,
-                List.of());
+                List.of(),
+                false);
     }
 
     private static String at(double seconds, String node, FaultSpan... faults) {
@@ -60,8 +61,8 @@ final class SituationTest {
         NodeLane stepsDown =
                 node(
                         "n1",
-                        new NodeLane.Role(1_805_000, "leader", 2),
-                        new NodeLane.Role(2_437_000, "follower", 3));
+                        new NodeLane.Role(1_805_000, "leader", 2, false),
+                        new NodeLane.Role(2_437_000, "follower", 3, false));
         assertThat(Situation.of(List.of(stepsDown), List.of(), "n3", 2_767_000_000L))
                 .isEqualTo("No node was the leader. n1 had led term 2 until 330 ms earlier.");
         assertThat(Situation.of(List.of(stepsDown), List.of(), "n1", 2_437_000_000L))
@@ -81,7 +82,8 @@ final class SituationTest {
                         -1,
                         List.of(),
                         false,
-                        List.of());
+                        List.of(),
+                        false);
         assertThat(at(3.4, "n1", skipped))
                 .isEqualTo("n2 had replaced n1 as leader 400 ms earlier.");
     }

@@ -53,6 +53,9 @@ final class FakeCluster implements Cluster {
     /** How long it takes until a fault is active and proven. */
     long injectNanos = 50_000_000;
 
+    /** How long an answer takes at least. */
+    long answerNanos = 1_000_000;
+
     /** How long it takes until a fault is gone. */
     long healNanos = 50_000_000;
 
@@ -125,7 +128,13 @@ final class FakeCluster implements Cluster {
                         applied.error(),
                         term,
                         ++logIndex);
-        later(1_000_000 + random.nextInt(9_000_000), answer.apply(invocation, right));
+        if (answerNanos > invocation.timeoutNanos()) {
+            later(
+                    invocation.timeoutNanos(),
+                    operation(invocation, Type.INFO, invocation.value(), "timeout"));
+            return;
+        }
+        later(answerNanos + random.nextInt(9_000_000), answer.apply(invocation, right));
     }
 
     private Completion.Operation apply(Invocation invocation) {

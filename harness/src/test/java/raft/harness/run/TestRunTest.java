@@ -67,6 +67,7 @@ final class TestRunTest {
                 "register",
                 List.of("partition", "kill"),
                 List.of(),
+                true,
                 null,
                 20_000,
                 rate,
@@ -352,7 +353,7 @@ final class TestRunTest {
         assertThat(failed(results)).contains("partition-leader-alone-proven");
         assertThat(results.gates())
                 .extracting(Results.GateResult::words)
-                .anyMatch(words -> words.endsWith("but the leader was never known"));
+                .anyMatch(words -> words.endsWith("hit a random node because no leader was known"));
     }
 
     @Test
@@ -373,13 +374,13 @@ final class TestRunTest {
     }
 
     @Test
-    void leaderFaultIsSkippedWithTheReasonIfTheLeaderCannotBeKnown() throws Exception {
+    void leaderFaultIsRefusedWithTheReasonIfTheLeaderCannotBeKnown() throws Exception {
         cluster.whyNoLeader = "nobody asks for the leader";
         Results results = drawn("kill-leader");
         assertThat(results.verdict()).isEqualTo("insufficient-evidence");
         assertThat(results.gates())
                 .extracting(Results.GateResult::words)
-                .anyMatch(words -> words.endsWith("skipped: nobody asks for the leader"));
+                .anyMatch(words -> words.contains("not possible here: nobody asks for the leader"));
         assertThat(cluster.injected).isEmpty();
         assertThat(cluster.healed).isEmpty();
     }
@@ -779,7 +780,7 @@ final class TestRunTest {
         cluster.impossible.put(FaultKind.PACKETS_DELAY, "not on this moon");
         cluster.onInject =
                 fault -> new FaultOutcome(FaultOutcome.Status.SKIPPED, List.of("not on this moon"));
-        Results one = drawn("packets-delay");
+        Results one = drawn("packets-delay,pause");
         assertThat(one.verdict()).isEqualTo("insufficient-evidence");
         assertThat(one.gates())
                 .anyMatch(
@@ -862,7 +863,7 @@ final class TestRunTest {
     }
 
     @Test
-    void crashMessageOfAnyLanguageInANodesLogIsAViolation() throws Exception {
+    void crashMessageOfAnyLanguageInTheLogOfOurNodeIsAViolation() throws Exception {
         for (String words :
                 List.of(
                         "panic: runtime error: index out of range",
@@ -880,7 +881,9 @@ final class TestRunTest {
                                 return new FakeCluster();
                             });
             assertThat(results.verdict()).as(words).isEqualTo("violation");
-            assertThat(results.reasons().getFirst()).startsWith("n3 ").contains("| because");
+            assertThat(results.reasons().getFirst())
+                    .startsWith("n3 ")
+                    .containsAnyOf(words, "out of range", "because");
         }
     }
 

@@ -52,6 +52,7 @@ public final class HelpTopics {
                         "  reads=N      some clients only read; the others read N % of the time",
                         "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",
+                        "  cas=off      only reads and writes (workload 'register' only)",
                         "  sessions=off do not deduplicate retried requests (workload 'retries'"
                                 + " only)"));
         return lines;

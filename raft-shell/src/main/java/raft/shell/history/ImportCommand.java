@@ -199,6 +199,7 @@ final class ImportCommand implements Callable<Integer> {
                 null,
                 why == null ? null : why.summary(),
                 why == null ? null : why.events().stream().map(EventLine::of).toList(),
+                Results.wrongAnswer(why),
                 verdict instanceof Verdict.Unknown unknown ? List.of(unknown.reason()) : List.of(),
                 List.of(),
                 outcome.label(),
@@ -213,7 +214,11 @@ final class ImportCommand implements Callable<Integer> {
                         -1,
                         statistics.gaps().isEmpty() ? 0 : statistics.gaps().getFirst().millis(),
                         -1),
-                command);
+                command,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of());
     }
 
     private static Results.FaultResult fault(FaultSpan span) {

@@ -184,12 +184,8 @@ public final class Interpretation {
         if (format.isJepsen()
                 && model != null
                 && model.shape() == Model.Shape.REGISTER
-                && why.operations().stream()
-                        .anyMatch(
-                                one ->
-                                        one.accused()
-                                                && one.completion() != null
-                                                && one.completion().isReadOfNil())) {
+                && why.wrongAnswer() != null
+                && why.wrongAnswer().isReadOfNil()) {
             sentences.add(
                     "A read of nil is assumed to mean that the register was empty. Knossos accepts"
                             + " every such read; to do the same, add --assume nil-unknown.");
@@ -207,13 +203,8 @@ public final class Interpretation {
         if (sentences.isEmpty()) {
             return violation;
         }
-        Verdict.Explanation why = violation.explanation();
         return new Verdict.Violation(
                 violation.operationCount(),
-                new Verdict.Explanation(
-                        why.summary() + " " + String.join(" ", sentences),
-                        why.events(),
-                        why.operations(),
-                        why.deadEnd()));
+                violation.explanation().adding(String.join(" ", sentences)));
     }
 }

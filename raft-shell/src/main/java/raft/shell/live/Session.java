@@ -202,6 +202,7 @@ public final class Session implements AutoCloseable {
                         "shell",
                         List.of(),
                         List.of(),
+                        true,
                         null,
                         0,
                         0,

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 /** The options of {@code test} for all systems that run in containers. */
 final class ContainerOptions {
     /** The options in the order of the help text. */
-    static final List<String> NAMES = List.of("--env", "--startup", "--log-failure");
+    static final List<String> NAMES =
+            List.of("--env", "--startup", "--log-failure", "--no-self-test");
 
     @Option(
             names = "--env",
@@ -38,8 +39,13 @@ final class ContainerOptions {
             description = "node output that counts as a violation; repeatable")
     List<Pattern> logFailures = new ArrayList<>();
 
+    @Option(
+            names = "--no-self-test",
+            description = "start without the short test of another store's client")
+    boolean skipsSelfTest;
+
     boolean isGiven() {
-        return !environment.isEmpty() || startup != null || !logFailures.isEmpty();
+        return skipsSelfTest || !environment.isEmpty() || startup != null || !logFailures.isEmpty();
     }
 
     /** Returns the patterns of log lines that count as violations. */
@@ -59,6 +65,9 @@ final class ContainerOptions {
                 (name, value) -> ComposeOptions.add(words, "--env", name + "=" + value));
         ComposeOptions.add(words, "--startup", startup == null ? null : startup.toMillis() + "ms");
         logFailures().forEach(pattern -> ComposeOptions.add(words, "--log-failure", pattern));
+        if (skipsSelfTest) {
+            words.add("--no-self-test");
+        }
         return words;
     }
 }

@@ -558,7 +558,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             SystemUnderTest other = otherSystem();
             if (other != null) {
                 if (compose.isGiven()) {
-                    compose.system().record(folder, progress);
+                    compose.system().record(folder, functions().contains("cas"), progress);
                 }
                 return DockerCluster.start(
                         containers.apply(
@@ -711,8 +711,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                 "--system chooses what to test, so you cannot use it with --image or --bug");
         require(
                 !containers.isGiven() || (!simulated && !programs.isGiven()),
-                "--env, --startup and --log-failure need containers, so you cannot use them with"
-                        + " --bin or --cluster sim");
+                "--env, --startup, --log-failure and --no-self-test need containers, so you cannot"
+                        + " use them with --bin or --cluster sim");
         requireOperations();
         require(
                 against == null || image != null || (!isOurs() && !compose.isGiven()),
@@ -774,16 +774,21 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     private void requireOperations() {
         SystemUnderTest other = otherSystem();
         if (other != null) {
-            for (String f : Workloads.parse(workload).make(1, 1, 1).functions()) {
+            for (String f : functions()) {
                 require(
                         other.serves(f),
                         "the system "
                                 + other.name()
                                 + " has no operation '"
                                 + f
-                                + "'; use --workload register");
+                                + "'; use --workload register"
+                                + (f.equals("cas") ? ":cas=off" : ""));
             }
         }
+    }
+
+    private List<String> functions() {
+        return Workloads.parse(workload).make(1, 1, 1).functions();
     }
 
     private boolean isOurs() {
@@ -914,6 +919,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                 workload,
                 choice().labels(),
                 containers.logFailures(),
+                !containers.skipsSelfTest,
                 plan == null ? null : plan.toString(),
                 time.toMillis(),
                 rate,

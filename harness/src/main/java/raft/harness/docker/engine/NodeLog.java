@@ -162,6 +162,21 @@ public final class NodeLog {
         }
     }
 
+    /** Returns the size of the file so far. */
+    public long size() {
+        return file.toFile().length();
+    }
+
+    /** Returns the size of the file with all that a node printed before it ended. */
+    public long completeSize() {
+        try {
+            complete();
+        } catch (IOException e) {
+            // The file has the lines that were fetched while the node ran.
+        }
+        return size();
+    }
+
     /** Returns the last lines of the file, for an error message. */
     String tail(int lineCount) {
         try {

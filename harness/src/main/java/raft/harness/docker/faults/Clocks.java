@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Changes the clocks of individual nodes with libfaketime, which is loaded into each node's
@@ -249,7 +250,9 @@ final class Clocks {
     private FaultOutcome prove(List<String> nodes) {
         List<String> evidence = new ArrayList<>();
         boolean proven = true;
-        for (String node : pods.keySet()) {
+        // The target nodes come first, because a short form of the evidence shows only the first.
+        for (String node :
+                Stream.concat(nodes.stream(), pods.keySet().stream()).distinct().toList()) {
             boolean meant = nodes.contains(node);
             if (drifts(node)) {
                 evidence.add(node + "'s clock drifts, so its offset is not checked");

@@ -1,5 +1,6 @@
 package raft.harness.docker.faults;
 
+import raft.harness.cluster.Exit;
 import raft.harness.docker.engine.Containers;
 import raft.harness.docker.engine.DockerOptions;
 import raft.harness.docker.engine.Pod;
@@ -289,6 +290,10 @@ public final class Injector implements AutoCloseable {
 
     public List<String> crashes() {
         return List.copyOf(crashes);
+    }
+
+    public List<Exit> exits() {
+        return nodes.values().stream().flatMap(node -> node.process.exits().stream()).toList();
     }
 
     private static FaultOutcome notDone(String name) {

@@ -2,6 +2,7 @@ package raft.harness.docker.faults;
 
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
 
+import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.Pod;
@@ -11,6 +12,7 @@ import raft.harness.faults.Findings;
 import raft.harness.protocol.StatusProbe;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,13 @@ final class NodeProcess {
 
     /** Whether a fault would explain an exit of the process. Reset once a new process answers. */
     private boolean harmed;
+
+    // Guarded by this, because the thread of the run reads them at its end.
+    private final List<Exit> exits = new ArrayList<>();
+    private long logBytesAtStart;
+
+    /** Whether the end of the current process is explained by a signal, or already in exits. */
+    private volatile boolean accounted;
 
     NodeProcess(Engine engine, Pod pod, StatusProbe statuses, long startupMillis) {
         this.engine = engine;
@@ -219,6 +228,7 @@ final class NodeProcess {
         }
         killedBy.add(fault);
         harmed = true;
+        accounted = true;
         engine.commands().killContainerCmd(pod.nodeContainer()).withSignal("KILL").exec();
         waitFor(() -> !isRunning(state()), KILL_MILLIS);
         return proveDead("(process " + before.getPidLong() + ") got SIGKILL", true);
@@ -234,6 +244,7 @@ final class NodeProcess {
         }
         killedBy.add(fault);
         harmed = true;
+        accounted = true;
         engine.commands().stopContainerCmd(pod.nodeContainer()).withTimeout(STOP_SECONDS).exec();
         ContainerState after = state();
         Long exitCode = after.getExitCodeLong();
@@ -304,8 +315,30 @@ final class NodeProcess {
         return proveStarted("started again as process " + after.getPidLong());
     }
 
-    private void start() {
+    /** Returns the ends of this node's processes without a signal. Any thread may call this. */
+    synchronized List<Exit> exits() {
+        try {
+            if (!isRunning(state())) {
+                noteExit();
+            }
+        } catch (RuntimeException e) {
+            // The engine has failed, which the run reports anyway.
+        }
+        return List.copyOf(exits);
+    }
+
+    private void noteExit() {
+        if (!accounted) {
+            exits.add(new Exit(pod.node(), logBytesAtStart, pod.log().completeSize()));
+            accounted = true;
+        }
+    }
+
+    private synchronized void start() {
+        noteExit();
+        logBytesAtStart = pod.log().size();
         engine.commands().startContainerCmd(pod.nodeContainer()).exec();
+        accounted = false;
         // The new process is not paused, even if the old one was.
         overtaken.addAll(pausedBy);
         pausedBy.clear();
@@ -332,9 +365,9 @@ final class NodeProcess {
                         startupMillis);
         NodeStatus status = last[0];
         if (settled && status.reachable()) {
-            return found(
-                    Status.INSTALLED,
-                    how + "; the node answers as " + status.role() + " in term " + status.term());
+            String role = status.role().isEmpty() ? "" : " as " + status.role();
+            String term = status.termIsCounted() ? "" : " in term " + status.term();
+            return found(Status.INSTALLED, how + "; the node answers" + role + term);
         }
         return found(
                 Status.INDETERMINATE,

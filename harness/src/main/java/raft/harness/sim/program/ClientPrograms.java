@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -43,7 +44,9 @@ import java.util.function.Consumer;
 public final class ClientPrograms implements SystemClients {
     private static final int PROGRAMS_PER_NODE_MAX = 16;
 
-    /** A program that is busy with one request for this long is replaced. */
+    /**
+     * A program that is busy with one request for this long, and twice its timeout, is replaced.
+     */
     private static final long STUCK_MILLIS = 10_000;
 
     /** Pause before a crashed program is restarted, so that it does not crash in a tight loop. */
@@ -52,7 +55,16 @@ public final class ClientPrograms implements SystemClients {
     /** At startup, the lab aborts the run if a node's programs keep crashing for this long. */
     private static final long CRASHING_MILLIS = 4_000;
 
+    /**
+     * The timeout of the first probe. After each timeout it doubles, to learn if the node is slow.
+     */
     private static final long PROBE_NANOS = 2_000_000_000L;
+
+    private static final long PROBE_NANOS_MAX = 16_000_000_000L;
+
+    /** A client that reports an error only after this long has probably waited for an answer. */
+    private static final long WAITED_NANOS = 900_000_000;
+
     private static final long PROBE_PAUSE_MILLIS = 100;
 
     /** {@link #probe} adds the node's index to this key. No workload uses these keys. */
@@ -60,6 +72,7 @@ public final class ClientPrograms implements SystemClients {
 
     private final Program program;
     private final Path folder;
+    private final boolean probesCas;
     private final Consumer<Completion> sink;
     private final Consumer<String> remarks;
     private final ScheduledExecutorService timer =
@@ -141,6 +154,7 @@ public final class ClientPrograms implements SystemClients {
     /**
      * @param nodes each node's name and the address that its clients get
      * @param folder for the programs' standard error, one file per node
+     * @param probesCas whether the workload has compare-and-sets, so that the start may try one
      * @param sink receives the completions
      * @param remarks receives sentences for the user
      */
@@ -148,10 +162,12 @@ public final class ClientPrograms implements SystemClients {
             Program program,
             Map<String, InetSocketAddress> nodes,
             Path folder,
+            boolean probesCas,
             Consumer<Completion> sink,
             Consumer<String> remarks) {
         this.program = program;
         this.folder = folder;
+        this.probesCas = probesCas;
         this.sink = sink;
         this.remarks = remarks;
         nodes.forEach((name, address) -> this.nodes.put(name, new Node(name, address)));
@@ -274,13 +290,14 @@ public final class ClientPrograms implements SystemClients {
         } catch (IOException e) {
             return; // The program has ended. Its thread notices that and ends the operation.
         }
+        long stuckNanos = Math.max(STUCK_MILLIS * 1_000_000, 2 * call.invocation.timeoutNanos());
         after(
-                STUCK_MILLIS * 1_000_000,
+                stuckNanos,
                 () -> {
                     if (client.call != null && client.msgId == id) {
                         remark(
                                 "needed more than "
-                                        + STUCK_MILLIS / 1000
+                                        + stuckNanos / 1_000_000_000
                                         + " s for one request; set a timeout on its calls to the"
                                         + " store");
                         client.isStuck = true;
@@ -457,18 +474,20 @@ public final class ClientPrograms implements SystemClients {
     private String probe(String node, long deadline, Map<String, String> refusing) {
         Value key = Value.of(PROBE_KEY + names().indexOf(node));
         long crashingSince = 0;
+        long timeoutNanos = PROBE_NANOS;
         List<Probe> probes =
                 List.of(
                         new Probe("read", Value.NIL),
                         new Probe("write", Value.of(1)),
                         new Probe("cas", new Value.Seq(List.of(Value.of(1), Value.of(2)))));
-        for (Probe probe : probes) {
+        for (Probe probe : probes.subList(0, probesCas ? 3 : 2)) {
             while (true) {
+                long asked = System.nanoTime();
                 CompletableFuture<Completion.Operation> result = new CompletableFuture<>();
                 synchronized (this) {
                     Node own = named(node);
                     var invocation =
-                            new Invocation(0, node, probe.f, key, probe.value, PROBE_NANOS);
+                            new Invocation(0, node, probe.f, key, probe.value, timeoutNanos);
                     begin(new Call(invocation, writeTo.getOrDefault(node, own), result::complete));
                 }
                 Completion.Operation answer = result.join();
@@ -486,8 +505,11 @@ public final class ClientPrograms implements SystemClients {
                 if (answer.type() == HistoryEvent.Type.OK) {
                     if (probe.f.equals("read") && !(answer.value() instanceof Value.Nil)) {
                         return node
-                                + " already holds data of an earlier run; give the test an empty"
-                                + " store";
+                                + " returned "
+                                + Value.shown(answer.value())
+                                + " for a key that was never written; the client must answer null"
+                                + " for a missing key, and the store must not hold data of an"
+                                + " earlier run";
                     }
                     break;
                 }
@@ -506,6 +528,9 @@ public final class ClientPrograms implements SystemClients {
                             + NodeProcess.clientLog(folder, node)
                             + ")";
                 }
+                boolean timedOut = Ending.TIMED_OUT.isIn(answer.error());
+                timeoutNanos =
+                        timedOut ? Math.min(PROBE_NANOS_MAX, 2 * timeoutNanos) : timeoutNanos;
                 if (now - deadline > 0) {
                     String error = String.valueOf(answer.error());
                     if (probe.f.equals("write") && error.startsWith(Ending.UNKNOWN.error(""))) {
@@ -525,8 +550,8 @@ public final class ClientPrograms implements SystemClients {
                             + named(node).address
                             + "): "
                             + answer.error()
-                            + "; check --port, or give the node more time with"
-                            + " --startup";
+                            + "; "
+                            + advice(timedOut, now - asked);
                 }
                 try {
                     Thread.sleep(crashed ? RESTART_MILLIS : PROBE_PAUSE_MILLIS);
@@ -537,6 +562,22 @@ public final class ClientPrograms implements SystemClients {
             }
         }
         return "";
+    }
+
+    /** Says what to do about a node that accepts connections, but whose probes all fail. */
+    private static String advice(boolean timedOut, long waitedNanos) {
+        String waited = String.format(Locale.ROOT, "%.1f s", waitedNanos / 1e9);
+        if (timedOut) {
+            return "the node accepts connections, but no answer came within "
+                    + waited
+                    + ", far more than a usual --timeout; check that --port is the port for"
+                    + " clients, and raise --startup only if the node is still starting";
+        }
+        return waitedNanos > WAITED_NANOS
+                ? "the client gave up after "
+                        + waited
+                        + "; if answers take longer, raise the client's own timeout and --timeout"
+                : "check --port, or give the node more time with --startup";
     }
 
     private record Probe(String f, Value value) {}

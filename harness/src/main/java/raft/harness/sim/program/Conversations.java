@@ -78,7 +78,7 @@ final class Conversations {
         String title = lines.getFirst();
         StepNode.Answer hello = node.start(new Init(NODE, NODES, 0, 1, true).message().line());
         if (!hello.problem().isEmpty()) {
-            return Judgment.violation(ProgramCluster.RULE, NODE + " " + hello.problem());
+            return Judgment.violation(Judgment.PROGRAM, NODE + " " + hello.problem());
         }
         for (String line : lines.subList(1, lines.size())) {
             Matcher parts = LINE.matcher(line);
@@ -88,7 +88,7 @@ final class Conversations {
             StepNode.Answer answer = node.step(request(parts).at(1));
             if (!answer.problem().isEmpty()) {
                 return Judgment.violation(
-                        ProgramCluster.RULE, title + ": " + NODE + " " + answer.problem());
+                        Judgment.PROGRAM, title + ": " + NODE + " " + answer.problem());
             }
             String wrong = wrong(parts, answer.messages());
             if (!wrong.isEmpty()) {

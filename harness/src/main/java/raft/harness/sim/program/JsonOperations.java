@@ -27,6 +27,7 @@ final class JsonOperations {
     /** Error code for "the operation may have happened". */
     static final int CRASH = 13;
 
+    private static final int NOT_SUPPORTED = 10;
     private static final int TEMPORARILY_UNAVAILABLE = 11;
     private static final int KEY_DOES_NOT_EXIST = 20;
     private static final int PRECONDITION_FAILED = 22;
@@ -39,7 +40,7 @@ final class JsonOperations {
             Map.of(
                     1,
                     "node-not-found",
-                    10,
+                    NOT_SUPPORTED,
                     "not-supported",
                     TEMPORARILY_UNAVAILABLE,
                     "temporarily-unavailable",
@@ -133,6 +134,9 @@ final class JsonOperations {
         String name = DEFINITE.get(code);
         if (name == null) {
             return new Answer(Ending.UNKNOWN, null, "error " + code + " " + text, false);
+        }
+        if (code == NOT_SUPPORTED) {
+            return new Answer(Ending.NOT_SUPPORTED, null, text, false);
         }
         if (code == KEY_DOES_NOT_EXIST && asked.f().equals("read")) {
             return Answer.done(Value.NIL);

@@ -1,5 +1,7 @@
 package raft.harness.sim.program;
 
+import raft.harness.judge.Traces;
+
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,6 +72,10 @@ final class NodeProcess {
         return process.pid();
     }
 
+    ProcessStates.Count states() {
+        return ProcessStates.of(process.toHandle());
+    }
+
     boolean isAlive() {
         return process.isAlive();
     }
@@ -126,16 +132,9 @@ final class NodeProcess {
      * this method looks for typical crash messages. If there is none, it returns the last line.
      */
     static String cause(List<String> lines) {
-        for (int i = lines.size() - 1; i >= 0; i--) {
-            String line = lines.get(i);
-            if (line.matches("(panic: |fatal error: |Exception in thread |Caused by: ).*")) {
-                return line;
-            }
-            if (line.matches("thread '.*' panicked at .*") && i + 1 < lines.size()) {
-                return line + " " + lines.get(i + 1);
-            }
-        }
-        return lines.getLast();
+        Traces.Trace last = Traces.last(String.join("\n", lines));
+        // An exception that ended only a thread cannot have ended the process.
+        return last == null || last.reach() == Traces.Reach.THREAD ? lines.getLast() : last.words();
     }
 
     private String lastWords() {

@@ -170,6 +170,19 @@ final class NodeState {
         }
     }
 
+    /**
+     * Notes the term in a message of any type that this node sent. A leader that mentions a newer
+     * term has stepped down, even if the lab does not know that type of message.
+     */
+    void mentioned(Message message, long millis) {
+        if (role.equals("leader")
+                && !message.to().equals(ProgramCluster.LAB)
+                && message.body().path("term").asLong(0) > term
+                && term > 0) {
+            role("follower", millis);
+        }
+    }
+
     /** Records a vote that this node granted. */
     void votedFor(String candidate, long millis) {
         if (!reports) {

@@ -25,6 +25,9 @@ final class ProcessFaults {
      */
     private static final long SAVE_NANOS = 300_000_000;
 
+    /** How long a process may take to stop or continue after its signal. */
+    private static final long SIGNAL_NANOS = 2_000_000_000;
+
     private final ProgramCluster cluster;
 
     ProcessFaults(ProgramCluster cluster) {
@@ -111,13 +114,14 @@ final class ProcessFaults {
                                     ? stop(named(names), first, change.sinceNanos)
                                     : start(named(names), first);
                     case FaultAction.Pause(List<String> names) ->
-                            change.inject ? freeze(named(names)) : thaw(named(names));
+                            pause(named(names), change.inject, first)
+                                    || cluster.nowNanos() - change.sinceNanos > SIGNAL_NANOS;
                     case FaultAction.RollingRestart(List<String> names) ->
                             !change.inject || roll(change, named(names), first);
                     default -> true; // A link fault that names no link.
                 };
         if (over) {
-            done(change, Status.INSTALLED, evidence(action));
+            done(change, status(change), evidence(action));
         } else {
             cluster.later(LOOK_EVERY_NANOS, new Event.Change(change));
         }
@@ -133,15 +137,37 @@ final class ProcessFaults {
                     case FaultAction.RollingRestart roll -> roll.nodes();
                     default -> List.of();
                 };
-        return named(names).stream()
-                .map(
-                        node ->
-                                !cluster.isRunning(node)
-                                        ? node + " has no process"
-                                        : node.pauseCount > 0
-                                                ? node + "'s process is frozen"
-                                                : node + "'s process is running")
-                .toList();
+        return named(names).stream().map(this::state).toList();
+    }
+
+    private String state(ProgramNode node) {
+        if (!cluster.isRunning(node)) {
+            return node + " has no process";
+        }
+        ProcessStates.Count count = cluster.states(node);
+        if (count.stopped() == 0 || count.stopped() == count.all()) {
+            return node + (count.stopped() == 0 ? "'s process is running" : "'s process is frozen");
+        }
+        return count.stopped() + " of " + node + "'s " + count.all() + " processes are frozen";
+    }
+
+    /** Returns whether the state of the processes proves a change that is over. */
+    private Status status(Event.FaultChange change) {
+        if (!(change.fault.action() instanceof FaultAction.Pause(List<String> names))) {
+            return Status.INSTALLED;
+        }
+        List<ProgramNode> nodes = named(names);
+        boolean hitNothing =
+                change.inject && nodes.stream().allMatch(node -> cluster.states(node).all() == 0);
+        return !hitNothing && nodes.stream().allMatch(this::isAsWanted)
+                ? Status.INSTALLED
+                : Status.INDETERMINATE;
+    }
+
+    /** Returns whether all processes of a paused node are stopped, or none of any other node. */
+    private boolean isAsWanted(ProgramNode node) {
+        ProcessStates.Count count = cluster.states(node);
+        return count.stopped() == (node.pauseCount > 0 ? count.all() : 0);
     }
 
     private void done(Event.FaultChange change, Status status, List<String> evidence) {
@@ -205,22 +231,16 @@ final class ProcessFaults {
                 || nodes.stream().allMatch(node -> node.ready || node.killCount > 0);
     }
 
-    private boolean freeze(List<ProgramNode> nodes) {
-        for (ProgramNode node : nodes) {
-            if (node.pauseCount++ == 0) {
+    /** Freezes or thaws processes. Returns false while one has not followed its signal. */
+    private boolean pause(List<ProgramNode> nodes, boolean freezes, boolean first) {
+        for (ProgramNode node : first ? nodes : List.<ProgramNode>of()) {
+            if (freezes && node.pauseCount++ == 0) {
                 cluster.freeze(node);
-            }
-        }
-        return true;
-    }
-
-    private boolean thaw(List<ProgramNode> nodes) {
-        for (ProgramNode node : nodes) {
-            if (node.pauseCount > 0 && --node.pauseCount == 0) {
+            } else if (!freezes && node.pauseCount > 0 && --node.pauseCount == 0) {
                 cluster.thaw(node);
             }
         }
-        return true;
+        return nodes.stream().allMatch(this::isAsWanted);
     }
 
     /** Restarts one node after another. Each node takes two phases: stop, then start. */

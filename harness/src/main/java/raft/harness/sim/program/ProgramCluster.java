@@ -50,9 +50,6 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
      */
     static final String LAB = "lab";
 
-    /** The rule name for errors that have nothing to do with Raft, such as a bad message. */
-    static final String RULE = "program";
-
     /** Services of Maelstrom that the lab does not have. */
     private static final List<String> SERVICES = List.of("lin-kv", "seq-kv", "lww-kv", "lin-tso");
 
@@ -157,6 +154,14 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     abstract void freeze(ProgramNode node);
 
     abstract void thaw(ProgramNode node);
+
+    /**
+     * Returns how many of a node's processes are stopped. In virtual time, a program acts only on
+     * its input, so the lab pauses it by holding that back.
+     */
+    ProcessStates.Count states(ProgramNode node) {
+        return new ProcessStates.Count(node.pauseCount > 0 ? 1 : 0, 1);
+    }
 
     /** Delivers a message to a node that has answered init. */
     abstract void give(ProgramNode node, Message message);
@@ -266,7 +271,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
 
     /** Records an error of a program. The run then ends early. */
     final void broken(String sentence) {
-        broken(Judgment.violation(RULE, sentence));
+        broken(Judgment.violation(Judgment.PROGRAM, sentence));
     }
 
     private void broken(Judgment violation) {

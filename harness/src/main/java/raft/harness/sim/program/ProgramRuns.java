@@ -161,7 +161,7 @@ public final class ProgramRuns {
     public String difference(Scenario scenario) {
         Map<String, List<String>> answers = new ConcurrentHashMap<>();
         Judgment first = SimRun.run(scenario, comparing(answers, false), null).judgment();
-        if (first.rule().equals(ProgramCluster.RULE)) {
+        if (first.rule().equals(Judgment.PROGRAM)) {
             return ""; // The program is broken or hangs. The real test run will report that.
         }
         String what = SimRun.run(scenario, comparing(answers, true), null).judgment().words();

@@ -110,6 +110,9 @@ final class RaftMessages {
         long number = ++messageCount;
         long term = body.path("term").asLong(0);
         from.state.sent(body, millis);
+        if (!from.state.reports()) {
+            from.state.mentioned(message, millis);
+        }
         return switch (message.type()) {
             case "append_entries" -> {
                 remember(from, to, body, number);

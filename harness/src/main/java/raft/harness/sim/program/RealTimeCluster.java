@@ -118,7 +118,7 @@ public final class RealTimeCluster extends ProgramCluster {
             // Throw only for errors unrelated to Raft, such as a crash. The run reports a broken
             // rule of Raft as a violation.
             Judgment broken = Judgment.merge(cluster.brokenRules());
-            if (broken.rule().equals(RULE)) {
+            if (broken.rule().equals(Judgment.PROGRAM)) {
                 throw new IOException(broken.words());
             }
             ready = true;
@@ -211,8 +211,12 @@ public final class RealTimeCluster extends ProgramCluster {
                                     + life.linesThisSecond);
                 } else if (!Init.isAnswer(message)) {
                     sent(node, message);
+                    node.state.mentioned(message, utcMillis());
                 } else if (current) {
                     initAnswered(node, message);
+                    if (node.pauseCount > 0) {
+                        freeze(node); // The node restarted during a pause.
+                    }
                 }
             }
             case Incoming.Garbage(Life _, String problem) -> broken(node + " " + problem);
@@ -383,6 +387,12 @@ public final class RealTimeCluster extends ProgramCluster {
     @Override
     void thaw(ProgramNode node) {
         signal(node, Signals.CONT);
+    }
+
+    @Override
+    ProcessStates.Count states(ProgramNode node) {
+        Life life = lives.get(node.number);
+        return life == null ? new ProcessStates.Count(0, 0) : life.process.states();
     }
 
     private void signal(ProgramNode node, int signal) {

@@ -21,9 +21,11 @@ function roleAt(node, time) {
   return found;
 }
 
+const hasTerms = D.nodes.some(n => n.roles.some(([, , term]) => term > 0));
+
 function roleWords([, role, term]) {
   if (role === "down") return "no answer";
-  return (role || "role not reported") + (term ? ", term " + term : role ? ", before the first term" : "");
+  return (role || "role not reported") + (term ? ", term " + term : role && hasTerms ? ", before the first term" : "");
 }
 
 function drawNodes() {

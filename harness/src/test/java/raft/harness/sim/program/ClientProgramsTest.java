@@ -56,7 +56,7 @@ final class ClientProgramsTest {
         Path script = folder.resolve("client.py");
         Files.writeString(script, CLIENT.replace("PLACEHOLDER", special));
         return new ClientPrograms(
-                Python.program(script), nodes, folder, completions::add, remarks::add);
+                Python.program(script), nodes, folder, true, completions::add, remarks::add);
     }
 
     private Completion.Operation run(ClientPrograms clients, String f, long key, int value)
@@ -124,7 +124,7 @@ final class ClientProgramsTest {
     void storeWithOldDataIsRefused() throws Exception {
         try (ClientPrograms clients = clients("if kind == 'read': answer['value'] = 7")) {
             assertThatThrownBy(() -> clients.awaitAnswers(20_000))
-                    .hasMessageContaining("db1 already holds data of an earlier run");
+                    .hasMessageContaining("db1 returned 7 for a key that was never written");
         }
     }
 

@@ -16,7 +16,10 @@ class NodeProcessTest {
             value = {
                 "Traceback (most recent call last):#  File x#KeyError: 4 | KeyError: 4",
                 "panic: lost entry 7##goroutine 1 [running]:#main.go:122 | panic: lost entry 7",
-                "Exception in thread main Bad#  at A.b#  at A.c | Exception in thread main Bad",
+                "Exception in thread \"main\" Bad#  at A.b#  at A.c | Exception in thread \"main\""
+                        + " Bad",
+                "throw e;#TypeError: x is undefined#    at f (a.js:1)#Node.js v20 | TypeError: x is"
+                        + " undefined",
                 "thread 'main' panicked at a.rs:4:5:#gone#note: run with | thread 'main' panicked"
                         + " at a.rs:4:5: gone"
             })

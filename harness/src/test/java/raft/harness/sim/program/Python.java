@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Finds the Python programs that these tests run. Without Python 3, the tests are skipped. */
-final class Python {
-    static final Path RAFT = Path.of("../examples/raft.py");
+public final class Python {
+    public static final Path RAFT = Path.of("../examples/raft.py");
 
     private static final Path PROGRAMS = Path.of("src/test/resources/programs");
 
@@ -41,7 +41,7 @@ final class Python {
         return program(PROGRAMS.resolve(name + ".py"));
     }
 
-    static Program program(Path script) {
+    public static Program program(Path script) {
         try {
             return Program.find(interpreter(), List.of(script.toString()));
         } catch (IOException e) {

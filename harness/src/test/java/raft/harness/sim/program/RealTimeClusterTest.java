@@ -226,7 +226,10 @@ class RealTimeClusterTest {
         RealTimeCluster cluster = start("store", "n1");
         ActiveFault pause = new ActiveFault(1, "pause-one", new FaultAction.Pause(List.of("n1")));
         cluster.inject(pause);
-        assertThat(next(cluster)).isInstanceOf(Completion.FaultChange.class);
+        assertThat(((Completion.FaultChange) next(cluster)).outcome())
+                .isEqualTo(
+                        new FaultOutcome(
+                                FaultOutcome.Status.INSTALLED, List.of("n1's process is frozen")));
 
         cluster.invoke(new Invocation(9, "n1", "write", Value.of(1), Value.of(1), PATIENCE_NANOS));
         assertThat(cluster.poll(cluster.nowNanos() + 50_000_000)).isNull();
@@ -241,6 +244,19 @@ class RealTimeClusterTest {
                                                 ended ->
                                                         assertThat(ended.type())
                                                                 .isEqualTo(Type.OK)));
+    }
+
+    @Test
+    void theStateOfAProcessIsAskedOfTheSystem() throws Exception {
+        RealTimeCluster cluster = start("store", "n1");
+        ProgramNode node = cluster.named("n1");
+        assertThat(cluster.states(node).stopped()).isZero();
+
+        cluster.freeze(node);
+        while (cluster.states(node).stopped() == 0) {
+            Thread.sleep(5);
+        }
+        assertThat(node.pauseCount).isZero();
     }
 
     @Test

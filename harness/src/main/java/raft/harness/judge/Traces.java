@@ -1,0 +1,187 @@
+package raft.harness.judge;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the exceptions in the text output of a program in Python, Java, Go, Rust, Node.js, Ruby or
+ * C. Of each report it keeps the words that name the cause: Python prints them last, Java and Go
+ * first, and Rust in the second line.
+ */
+public final class Traces {
+    /** How far an exception got. */
+    public enum Reach {
+        /** The program may have caught it and only printed it. */
+        LOGGED,
+        /** It ended one thread. The process continues. */
+        THREAD,
+        /** A runtime prints such a report when it ends the process, but a program can do so too. */
+        PROCESS,
+        /** Our node, or another that follows its protocol, says that a bug stopped it. */
+        BUG
+    }
+
+    /**
+     * @param offset where the report begins in the file
+     */
+    public record Trace(String words, Reach reach, long offset) {}
+
+    private static final int WORDS_MAX = 500;
+
+    /** The rest of a longer line is not read. */
+    private static final int LINE_BYTES_MAX = 1 << 14;
+
+    /** Not printed when our node stops because its disk fails or its memory runs out. */
+    private static final Pattern BUG = Pattern.compile("stopped by a bug: .*");
+
+    private static final Pattern FATAL =
+            Pattern.compile(
+                    "^(?:panic: |fatal error: |Exception in thread \"main\"|Segmentation fault"
+                            + "|# A fatal error has been detected|terminate called ).*"
+                            + "|\"level\":\"(?:panic|fatal)\".*|AddressSanitizer: .*");
+
+    private static final Pattern JAVA_THREAD = Pattern.compile("Exception in thread \".*");
+    private static final Pattern PYTHON_THREAD =
+            Pattern.compile(
+                    "Exception (?:in thread [^\"]|occurred during processing|ignored in).*");
+    private static final Pattern PYTHON_CAUSE = Pattern.compile("[A-Za-z_][\\w.<>]*+(?::.*)?");
+    private static final Pattern RUST = Pattern.compile("thread '([^']*+)'.* panicked at .*");
+
+    /** Matches the first line of a stack trace of Java or Node.js, and an error of Ruby. */
+    private static final Pattern LOGGED =
+            Pattern.compile(
+                    "(?:Caused by: )?[\\w.$]*(?:Exception|Error)(?:[: ].*)?"
+                            + "|\\S+:\\d+:in .* \\([\\w:]+\\)");
+
+    private final Consumer<Trace> found;
+
+    /** A report whose cause is still to come. */
+    private @Nullable Trace open;
+
+    private boolean inPython;
+    private boolean inThread;
+
+    private Traces(Consumer<Trace> found) {
+        this.found = found;
+    }
+
+    /** Passes on each exception of a log, and each of its lines. */
+    static void scan(Path log, Consumer<Trace> found, Consumer<String> lines) throws IOException {
+        var traces = new Traces(found);
+        eachLine(
+                log,
+                (line, offset) -> {
+                    lines.accept(line);
+                    traces.see(line, offset);
+                });
+        traces.close();
+    }
+
+    /** Returns the last exception in a text, or null if it has none. */
+    public static @Nullable Trace last(String text) {
+        @Nullable Trace[] last = {null};
+        var traces = new Traces(trace -> last[0] = trace);
+        text.lines().forEach(line -> traces.see(line, 0));
+        traces.close();
+        return last[0];
+    }
+
+    private static void eachLine(Path log, ObjLongConsumer<String> lines) throws IOException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(log))) {
+            var line = new ByteArrayOutputStream();
+            byte[] chunk = new byte[1 << 16];
+            long start = 0;
+            long position = 0;
+            for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
+                int from = 0;
+                for (int i = 0; i <= count; i++) {
+                    if (i < count && chunk[i] != '\n') {
+                        continue;
+                    }
+                    line.write(chunk, from, Math.min(i - from, LINE_BYTES_MAX - line.size()));
+                    from = i + 1;
+                    if (i < count) {
+                        lines.accept(line.toString(StandardCharsets.UTF_8).stripTrailing(), start);
+                        line.reset();
+                        start = position + from;
+                    }
+                }
+                position += count;
+            }
+            if (line.size() > 0) {
+                lines.accept(line.toString(StandardCharsets.UTF_8), start);
+            }
+        }
+    }
+
+    private void see(String line, long offset) {
+        if (open != null && continues(open, line)) {
+            return;
+        }
+        Matcher bug = BUG.matcher(line);
+        Matcher fatal = FATAL.matcher(line);
+        Matcher rust = RUST.matcher(line);
+        if (line.startsWith("Traceback (most recent call last)")) {
+            // The threads of a server may print their reports into each other.
+            boolean ofThread = inThread || (inPython && open != null && open.reach == Reach.THREAD);
+            open = new Trace(line, ofThread ? Reach.THREAD : Reach.PROCESS, offset);
+            inPython = true;
+            inThread = false;
+        } else if (PYTHON_THREAD.matcher(line).matches()) {
+            inThread = true;
+        } else if (bug.find()) {
+            report(bug.group(), Reach.BUG, offset);
+        } else if (fatal.find()) {
+            report(fatal.group(), Reach.PROCESS, offset);
+        } else if (rust.matches()) {
+            close();
+            open =
+                    new Trace(
+                            line,
+                            rust.group(1).equals("main") ? Reach.PROCESS : Reach.THREAD,
+                            offset);
+        } else if (JAVA_THREAD.matcher(line).matches()) {
+            report(line, Reach.THREAD, offset);
+        } else if (!inPython && LOGGED.matcher(line).matches()) {
+            report(line, Reach.LOGGED, offset);
+        }
+    }
+
+    /** Returns whether this line names the cause of the open report, and then passes that on. */
+    private boolean continues(Trace trace, String line) {
+        if (inPython && !PYTHON_CAUSE.matcher(line).matches()) {
+            return false;
+        }
+        open = null;
+        report(inPython ? line : trace.words + " " + line, trace.reach, trace.offset);
+        inPython = false;
+        return true;
+    }
+
+    private void close() {
+        if (open != null) {
+            report(open.words, open.reach, open.offset);
+        }
+        open = null;
+        inPython = false;
+    }
+
+    private void report(String words, Reach reach, long offset) {
+        found.accept(new Trace(cut(words), reach, offset));
+    }
+
+    static String cut(String line) {
+        return line.length() <= WORDS_MAX ? line : line.substring(0, WORDS_MAX) + "…";
+    }
+}
