@@ -238,8 +238,7 @@ final class PageData {
                     (fault.installedNanos() >= 0 ? fault.installedNanos() : fault.askedNanos())
                             / 1000);
             json.writeNumberProperty(
-                    "to",
-                    fault.healedNanos() < 0 ? -1 : fault.endNanos(fault.healedNanos()) / 1000);
+                    "to", fault.healedNanos() < 0 ? -1 : fault.healedNanos() / 1000);
             json.writePOJOProperty("evidence", fault.evidence());
             json.writePOJOProperty("healEvidence", fault.healEvidence());
             json.writeEndObject();
