@@ -131,6 +131,9 @@ public final class WhyCommand implements Callable<Integer> {
         }
         Path found = histories.find(name);
         RunFiles files = new RunFiles(Files.isDirectory(found) ? found : found.resolveSibling("-"));
+        if (!Files.exists(files.history()) && hasOtherReasons(files)) {
+            return printReasons(files);
+        }
         // Only the check shows how to read another tool's file, so it comes first.
         HistoryCheck.Result checked = Files.isDirectory(found) ? null : check(found);
         if (checked != null && !(checked.verdict() instanceof Verdict.Violation)) {

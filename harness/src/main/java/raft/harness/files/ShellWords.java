@@ -5,7 +5,15 @@ import java.util.stream.Collectors;
 
 /** Writes command lines that mean the same when the user pastes them into a shell. */
 public final class ShellWords {
+    /** The word that starts the lab from the user's working folder, not yet quoted. */
+    public static final String LAB = System.getProperty("raft.command", "./raft");
+
     private ShellWords() {}
+
+    /** Returns a command of the lab. The arguments must be quoted already. */
+    public static String lab(String arguments) {
+        return quoted(LAB) + " " + arguments;
+    }
 
     /** Quotes a word, if necessary. */
     public static String quoted(String word) {

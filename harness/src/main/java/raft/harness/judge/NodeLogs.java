@@ -80,20 +80,33 @@ public final class NodeLogs {
 
     private void scan(String node, Path log, List<Exit> exits) throws IOException {
         var uncaught = new Uncaught(node, exits);
+        Map<Long, String> matching = new TreeMap<>();
         Traces.scan(
                 log,
                 trace -> {
                     lastExceptions.put(node, trace.words());
                     uncaught.add(trace);
+                    // The first line of a traceback does not name the exception.
+                    matching.computeIfPresent(
+                            trace.offset(),
+                            (_, line) ->
+                                    line.contains(trace.words())
+                                            ? line
+                                            : trace.words().contains(line)
+                                                    ? trace.words()
+                                                    : line + " … " + trace.words());
                 },
-                line -> {
-                    if (matches.size() < LINES_MAX
+                (line, offset) -> {
+                    if (matches.size() + matching.size() < LINES_MAX
                             && failures.stream().anyMatch(one -> one.matcher(line).find())) {
-                        matches.add(
-                                Judgment.violation(
-                                        Judgment.LOG_LINE, node + " " + Traces.cut(line)));
+                        matching.put(offset, Traces.cut(line));
                     }
                 });
+        matching.values()
+                .forEach(
+                        line ->
+                                matches.add(
+                                        Judgment.violation(Judgment.LOG_LINE, node + " " + line)));
         uncaught.end();
     }
 

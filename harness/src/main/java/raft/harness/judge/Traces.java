@@ -76,13 +76,14 @@ public final class Traces {
         this.found = found;
     }
 
-    /** Passes on each exception of a log, and each of its lines. */
-    static void scan(Path log, Consumer<Trace> found, Consumer<String> lines) throws IOException {
+    /** Passes on each exception of a log, and each of its lines with its offset. */
+    static void scan(Path log, Consumer<Trace> found, ObjLongConsumer<String> lines)
+            throws IOException {
         var traces = new Traces(found);
         eachLine(
                 log,
                 (line, offset) -> {
-                    lines.accept(line);
+                    lines.accept(line, offset);
                     traces.see(line, offset);
                 });
         traces.close();

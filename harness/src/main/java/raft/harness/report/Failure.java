@@ -177,12 +177,14 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
         String from = seconds(fault.askedNanos());
         String period =
                 healing
-                        ? (fault.tookEffect() ? "was active" : "was requested, but not proven,")
+                        ? (fault.tookEffect(toNanos)
+                                        ? "was active"
+                                        : "was requested, but not proven,")
                                 + " from "
                                 + from
                                 + " to "
                                 + seconds(fault.healAskedNanos())
-                        : (fault.tookEffect()
+                        : (fault.tookEffect(toNanos)
                                         ? "had been active since "
                                         : "had been requested, but not proven, since ")
                                 + from;

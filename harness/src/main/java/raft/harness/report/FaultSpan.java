@@ -47,9 +47,9 @@ public record FaultSpan(
         return status.equals("installed");
     }
 
-    /** Returns whether the fault's action is proven, even if it may have hit the wrong node. */
-    boolean tookEffect() {
-        return isProven() || missedLeader;
+    /** Returns whether the fault's action was proven by a time, even if it hit the wrong node. */
+    boolean tookEffect(long nanos) {
+        return (isProven() || missedLeader) && installedNanos <= nanos;
     }
 
     /**

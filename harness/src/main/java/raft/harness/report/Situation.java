@@ -221,7 +221,7 @@ final class Situation {
      */
     private String hindrance(Predicate<FaultSpan> wanted) {
         for (FaultSpan fault : faults) {
-            if (fault.askedNanos() > nanos || !fault.tookEffect() || !wanted.test(fault)) {
+            if (!fault.tookEffect(nanos) || !wanted.test(fault)) {
                 continue;
             }
             FaultEffect effect = new FaultEffect(fault.action());

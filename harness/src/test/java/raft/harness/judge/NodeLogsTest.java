@@ -66,8 +66,10 @@ final class NodeLogsTest {
     @Test
     void theUserCanMakeAnyExceptionAViolation() throws IOException {
         assertThat(read(TRACEBACK + "EOFError\n", List.of(), "Traceback").findings())
-                .extracting(Judgment::rule)
-                .containsExactly(Judgment.LOG_LINE);
+                .containsExactly(
+                        Judgment.violation(
+                                Judgment.LOG_LINE,
+                                "db1 Traceback (most recent call last): … EOFError"));
     }
 
     @Test

@@ -89,6 +89,24 @@ final class SituationTest {
     }
 
     @Test
+    void faultThatWasProvenOnlyLaterExplainsNothing() {
+        var slow =
+                new FaultSpan(
+                        "cut #1",
+                        "cut [n2->n1]",
+                        "installed",
+                        0,
+                        4_000_000_000L,
+                        -1,
+                        -1,
+                        List.of(),
+                        false,
+                        List.of(),
+                        false);
+        assertThat(at(3.4, "n1", slow)).isEqualTo("n2 had replaced n1 as leader 400 ms earlier.");
+    }
+
+    @Test
     void faultsThatWereOverExplainNothing() {
         assertThat(at(3.4, "n1", fault("pause [n1]", 2, 2.5))).doesNotContain("pause");
         assertThat(at(3.4, "n1", fault("pause [n1]", 2, -1)))

@@ -98,7 +98,7 @@ final class ImportCommand implements Callable<Integer> {
         }
         String modelName = checked.model();
         List<String> words =
-                new ArrayList<>(List.of("./raft", "history", "import", file.toString()));
+                new ArrayList<>(List.of(ShellWords.LAB, "history", "import", file.toString()));
         words.addAll(List.of("--model", modelName, "--name", name));
         words.addAll(meaningOptions.words());
         String command = ShellWords.line(words);

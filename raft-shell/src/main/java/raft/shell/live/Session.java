@@ -209,7 +209,7 @@ public final class Session implements AutoCloseable {
                         1,
                         0,
                         seed,
-                        "./raft shell -f "
+                        ShellWords.lab("shell -f ")
                                 + ShellWords.quoted(
                                         folder.path().resolve("session.raft").toString()),
                         List.of("raft lab " + Home.VERSION, "java " + Runtime.version())));

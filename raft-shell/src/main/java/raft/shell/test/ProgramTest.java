@@ -203,11 +203,15 @@ public final class ProgramTest {
      */
     List<String> again(Path file) {
         String scenario = ShellWords.quoted(file.toString());
-        String again = "./raft test" + options.words() + " --replay " + scenario + arguments();
+        String again =
+                ShellWords.lab("test") + options.words() + " --replay " + scenario + arguments();
         return options.abilities().steps()
                 ? List.of(
                         "Repeat it, even after changing the program: " + again,
-                        "Make it smaller: ./raft sim shrink " + scenario + options.words())
+                        "Make it smaller: "
+                                + ShellWords.lab("sim shrink ")
+                                + scenario
+                                + options.words())
                 : List.of("Repeat its faults, even after changing the program: " + again);
     }
 
@@ -225,7 +229,8 @@ public final class ProgramTest {
                             + " messages";
         }
         return options.abilities().steps() && maelstrom.arguments.isEmpty()
-                ? "One run proves little. Search more: ./raft sim run"
+                ? "One run proves little. Search more: "
+                        + ShellWords.lab("sim run")
                         + options.words()
                         + (workload.equals(Scenario.REGISTER)
                                 ? ""

@@ -459,7 +459,7 @@ public final class SimCommand implements Runnable {
                     difference.isEmpty()
                             ? "a second run gave the same events"
                             : "a second run gave other events: " + difference);
-            print(out, "Repeat it: ./raft sim replay " + file + chosen.words());
+            print(out, "Repeat it: " + ShellWords.lab("sim replay ") + file + chosen.words());
             return ExitStatus.VIOLATION;
         }
 

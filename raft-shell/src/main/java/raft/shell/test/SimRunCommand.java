@@ -304,8 +304,8 @@ final class SimRunCommand implements Callable<Integer> {
                         result.judgment().rule(),
                         result.judgment().words(),
                         Long.toHexString(result.digest()),
-                        "./raft sim replay " + run,
-                        "./raft shell -c "
+                        ShellWords.lab("sim replay ") + run,
+                        ShellWords.lab("shell -c ")
                                 + ShellWords.doubleQuoted("load " + run + "; goto violation; why"));
         print(failure, parameters());
         try {
@@ -421,7 +421,8 @@ final class SimRunCommand implements Callable<Integer> {
         print("Saved in " + ShortPath.of(folder.path()));
         if (totals.failureCount() > 0) {
             print(
-                    "To explain: ./raft why"
+                    "To explain: "
+                            + ShellWords.lab("why")
                             + (store == null ? "" : " --store " + ShortPath.argument(store)));
             return ExitStatus.VIOLATION;
         }

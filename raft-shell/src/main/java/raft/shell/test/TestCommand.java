@@ -457,7 +457,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                 nodes
                         + (chosen == ClusterKind.SIM
                                 ? " simulated nodes" + reason
-                                : " nodes in Docker")
+                                : nodes == 1 ? " node in Docker" : " nodes in Docker")
                         + (compose.isGiven() ? " (" + String.join(", ", members) + ")" : "")
                         + ", workload "
                         + workload
@@ -934,7 +934,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     }
 
     private String repeat(String kind, long chosenSeed) {
-        List<String> words = new ArrayList<>(List.of("./raft", "test"));
+        List<String> words = new ArrayList<>(List.of(ShellWords.LAB, "test"));
         if (programs.isGiven()) {
             words.addAll(programs.words(nodes));
         } else if (compose.isGiven()) {
@@ -1013,7 +1013,10 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                 if (programs.isGiven() && repeatable != null) {
                     programs.again(repeatable).forEach(out::println);
                 }
-                out.println("To explain: ./raft why " + ShortPath.argument(Path.of(results.run())));
+                out.println(
+                        "To explain: "
+                                + ShellWords.lab("why ")
+                                + ShortPath.argument(Path.of(results.run())));
             }
             String more =
                     status == ExitStatus.VALID ? programs.searchMore(workload, nodes, results) : "";
