@@ -1,5 +1,6 @@
 package raft.harness.run;
 
+import raft.checker.EventLine;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
@@ -57,7 +58,20 @@ final class ClientSelfTest {
      * @param isSlow whether the only problem is that answers take longer than the timeout
      * @param events the operations of the test
      */
-    record Result(String wrong, boolean isSlow, List<HistoryEvent> events) {}
+    record Result(String wrong, boolean isSlow, List<HistoryEvent> events) {
+        private static final int EVENTS_SHOWN = 8;
+
+        /** Returns the last events for the user, one line each. */
+        List<String> lastLines() {
+            return events.stream()
+                    .skip(Math.max(0, events.size() - EVENTS_SHOWN))
+                    .map(
+                            event ->
+                                    EventLine.of(event)
+                                            + (event.error() == null ? "" : "  " + event.error()))
+                    .toList();
+        }
+    }
 
     private final Chronicle chronicle = new Chronicle();
     private final List<HistoryEvent> events = new ArrayList<>();

@@ -7,7 +7,6 @@ import raft.checker.Checker;
 import raft.checker.EventLine;
 import raft.checker.Verdict;
 import raft.checker.history.History;
-import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.HistoryWriter;
@@ -98,7 +97,6 @@ public final class TestRun {
     private static final long RECIPES_MILLIS_MIN = 30_000;
 
     private static final String SELF_TEST_FILE = "self-test.jsonl";
-    private static final int SELF_TEST_EVENTS_SHOWN = 8;
 
     private static final Duration FINAL_PHASE = Duration.ofSeconds(30);
 
@@ -391,22 +389,13 @@ public final class TestRun {
             return true;
         }
         Path saved = folder.path().resolve(SELF_TEST_FILE);
-        List<HistoryEvent> events = result.events();
-        HistoryWriter.write(saved, new History(header(cluster), events));
+
+        HistoryWriter.write(saved, new History(header(cluster), result.events()));
         if (result.isSlow()) {
             fail(result.wrong());
             return false;
         }
-        selfTest =
-                events.stream()
-                        .skip(Math.max(0, events.size() - SELF_TEST_EVENTS_SHOWN))
-                        .map(
-                                event ->
-                                        EventLine.of(event)
-                                                + (event.error() == null
-                                                        ? ""
-                                                        : "  " + event.error()))
-                        .toList();
+        selfTest = result.lastLines();
         fail(
                 "the self-test before the run failed, so either the client or the store "
                         + parameters.system()
