@@ -30,6 +30,7 @@ final class ArchitectureTest {
             value = {
                 "workload | checker.history",
                 "faults | nothing",
+                "os | nothing",
                 "cluster | checker.history faults workload",
                 "system | checker.history faults cluster",
                 "protocol | checker.history faults workload cluster system base client",
@@ -46,7 +47,9 @@ final class ArchitectureTest {
                 "judge | checker.history checker cluster faults",
             })
     void packageUsesOnlyWhatTheArchitectureAllows(String owner, String allowed) {
-        List<String> seen = new ArrayList<>(List.of("raft.harness." + owner, "raft.harness.files"));
+        List<String> seen =
+                new ArrayList<>(
+                        List.of("raft.harness." + owner, "raft.harness.files", "raft.harness.os"));
         if (allowed != null) {
             for (String word : allowed.strip().split(" ")) {
                 boolean isOfOtherModule = word.matches("base|client|checker.*");

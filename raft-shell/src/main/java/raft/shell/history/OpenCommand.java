@@ -7,6 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import raft.harness.os.OperatingSystem;
 import raft.harness.report.ReportPage;
 import raft.shell.command.DurationOption;
 
@@ -100,12 +101,12 @@ final class OpenCommand implements Callable<Integer> {
     private static boolean browse(Path page) throws InterruptedException {
         boolean desktop =
                 System.getenv("DISPLAY") != null || System.getenv("WAYLAND_DISPLAY") != null;
-        String opener = System.getProperty("os.name").startsWith("Mac") ? "open" : "xdg-open";
-        if (!desktop && opener.equals("xdg-open")) {
+        OperatingSystem system = OperatingSystem.current();
+        if (!desktop && system.isLinux()) {
             return false;
         }
         try {
-            return new ProcessBuilder(opener, page.toString())
+            return new ProcessBuilder(system.opener(), page.toString())
                             .redirectErrorStream(true)
                             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                             .start()

@@ -2,6 +2,8 @@ package raft.harness.docker.engine;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.os.OperatingSystem;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -19,7 +21,7 @@ import java.util.Map;
  *
  * @param run the run's ID
  * @param pid the process ID
- * @param started start time in clock ticks since boot, or 0 if unknown
+ * @param started start time, as {@link OperatingSystem#startTime} gives it
  * @param machine identifies the machine, also after a reboot
  * @param boot changes with every boot; "" if unknown
  * @param namespace the process namespace; "" if unknown
@@ -52,7 +54,13 @@ public record Owner(
     /** Returns this process as owner of the run {@code run}. */
     public static Owner here(String run) {
         long pid = ProcessHandle.current().pid();
-        return new Owner(run, pid, startTicks(pid), machineId(), bootId(), namespaceId());
+        return new Owner(
+                run,
+                pid,
+                OperatingSystem.current().startTime(pid),
+                machineId(),
+                bootId(),
+                namespaceId());
     }
 
     public Map<String, String> labels() {
@@ -96,16 +104,9 @@ public record Owner(
             return Life.UNKNOWN;
         }
         boolean there = ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false);
-        return there && startTicks(pid) == started ? Life.LIVES : Life.DEAD;
-    }
-
-    private static long startTicks(long pid) {
-        String stat = firstLine(Path.of("/proc/" + pid + "/stat"));
-        // Field 22 is the start time. Count from the last parenthesis, because the program's name
-        // in field 2 may contain spaces.
-        int afterName = stat.lastIndexOf(')');
-        String[] fields = stat.substring(afterName + 1).trim().split(" ", -1);
-        return afterName >= 0 && fields.length > 19 ? Long.parseLong(fields[19]) : 0;
+        return there && OperatingSystem.current().startTime(pid) == started
+                ? Life.LIVES
+                : Life.DEAD;
     }
 
     private static String machineId() {

@@ -7,6 +7,7 @@ import raft.checker.history.Value;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
+import raft.harness.os.Signal;
 import raft.harness.system.SystemClients;
 
 import tools.jackson.databind.node.ObjectNode;
@@ -301,7 +302,7 @@ public final class ClientPrograms implements SystemClients {
                                         + " s for one request; set a timeout on its calls to the"
                                         + " store");
                         client.isStuck = true;
-                        process.signal(Signals.KILL);
+                        process.signal(Signal.KILL);
                     }
                 });
     }
@@ -317,13 +318,13 @@ public final class ClientPrograms implements SystemClients {
             synchronized (this) {
                 client.process = process;
                 if (closed) {
-                    process.signal(Signals.KILL);
+                    process.signal(Signal.KILL);
                 }
                 after(
                         Contact.INIT_MILLIS * 1_000_000,
                         () -> {
                             if (!client.isReady) {
-                                process.signal(Signals.KILL);
+                                process.signal(Signal.KILL);
                             }
                         });
             }
@@ -604,7 +605,7 @@ public final class ClientPrograms implements SystemClients {
         }
         processes.forEach(NodeProcess::kill);
         timer.shutdownNow();
-        Map<String, String> left = ProcessGuard.endLeftBehind(folder);
+        Map<String, String> left = ProcessGuard.LAB.endLeftBehind(folder);
         assert left != null;
     }
 }

@@ -30,7 +30,7 @@ public final class Contact {
      */
     public static Abilities with(Program program, List<String> nodes)
             throws IOException, InterruptedException {
-        Path folder = ProcessGuard.temporaryFolder();
+        Path folder = ProcessGuard.LAB.temporaryFolder();
         try {
             return ask(program, nodes, folder, true);
         } catch (IOException first) {
@@ -62,7 +62,7 @@ public final class Contact {
                     program.name() + " " + (cause == null ? e : cause.getMessage()), cause);
         } finally {
             process.kill();
-            ProcessGuard.endLeftBehind(folder);
+            ProcessGuard.LAB.endLeftBehind(folder);
         }
     }
 

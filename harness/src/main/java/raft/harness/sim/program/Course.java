@@ -138,7 +138,7 @@ public final class Course {
 
     private static @Nullable Failure conversation(
             Program program, Chapter chapter, String file, String rule) throws IOException {
-        Path folder = ProcessGuard.temporaryFolder();
+        Path folder = ProcessGuard.LAB.temporaryFolder();
         try {
             Judgment first = Conversations.firstMistake(program, file, rule, folder);
             return first.isViolation() ? new Failure(chapter, first, null) : null;

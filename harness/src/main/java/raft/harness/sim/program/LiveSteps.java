@@ -2,6 +2,8 @@ package raft.harness.sim.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.os.Signal;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,7 +69,7 @@ class LiveSteps implements StepNode {
                     busy.hangs = true;
                     NodeProcess hanging = busy.process;
                     if (hanging != null) {
-                        hanging.signal(Signals.KILL);
+                        hanging.signal(Signal.KILL);
                     }
                 }
             }
@@ -159,7 +161,7 @@ class LiveSteps implements StepNode {
     @Override
     public boolean terminate() {
         NodeProcess running = process;
-        return running == null || !running.signal(Signals.TERM) || running.waitFor(TERM_MILLIS);
+        return running == null || !running.signal(Signal.TERM) || running.waitFor(TERM_MILLIS);
     }
 
     @Override

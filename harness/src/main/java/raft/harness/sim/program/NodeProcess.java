@@ -1,6 +1,7 @@
 package raft.harness.sim.program;
 
 import raft.harness.judge.Traces;
+import raft.harness.os.Signal;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -27,10 +28,7 @@ final class NodeProcess {
 
     /** Starts the program for a node. */
     NodeProcess(Program program, String node, Path folder) throws IOException {
-        this(
-                ProcessGuard.command(program.command(), node, folder),
-                withDisk(folder, node),
-                log(folder, node));
+        this(program, node, folder, withDisk(folder, node), log(folder, node));
     }
 
     private static Path withDisk(Path folder, String node) throws IOException {
@@ -38,14 +36,17 @@ final class NodeProcess {
         return folder;
     }
 
-    private NodeProcess(List<String> command, Path directory, Path log) throws IOException {
+    private NodeProcess(Program program, String node, Path folder, Path directory, Path log)
+            throws IOException {
         this.log = log;
         Files.createDirectories(log.getParent());
         this.process =
-                new ProcessBuilder(command)
-                        .directory(directory.toFile())
-                        .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                        .start();
+                ProcessGuard.LAB.start(
+                        new ProcessBuilder(program.command())
+                                .directory(directory.toFile())
+                                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile())),
+                        node,
+                        folder);
         this.input = new BufferedOutputStream(process.getOutputStream(), 64 << 10);
         this.output = new MessageReader(process.getInputStream());
     }
@@ -53,9 +54,7 @@ final class NodeProcess {
     /** Starts a client program for a node. It runs in the lab's working directory. */
     static NodeProcess client(Program program, String node, Path folder) throws IOException {
         return new NodeProcess(
-                ProcessGuard.command(program.command(), node, folder),
-                Path.of("").toAbsolutePath(),
-                clientLog(folder, node));
+                program, node, folder, Path.of("").toAbsolutePath(), clientLog(folder, node));
     }
 
     /** Returns the file with everything that the clients of a node print on standard error. */
@@ -90,14 +89,14 @@ final class NodeProcess {
         input.flush();
     }
 
-    boolean signal(int signal) {
+    boolean signal(Signal signal) {
         return Signals.sendToGroup(process.pid(), signal);
     }
 
     /** Kills the process and its group, and waits up to 5 s for the process to end. */
     void kill() {
         // This is harmless if the process has just ended.
-        signal(Signals.KILL);
+        signal(Signal.KILL);
         waitFor(KILL_MILLIS);
     }
 

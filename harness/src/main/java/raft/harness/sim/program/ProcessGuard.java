@@ -2,40 +2,39 @@ package raft.harness.sim.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.os.OperatingSystem;
+
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * Ends the programs under test and all their child processes, even if the lab itself is killed.
  *
- * <p>Each program gets a mark, and all its descendants inherit it. The mark is a file size limit
- * that is too large to matter. A program may change its environment, process group or parent, but
- * it does not change this limit by accident. A small shell script in a session of its own waits
- * until the pipe from the lab closes, then kills all processes with the lab's marks and deletes the
- * lab's temporary folders.
+ * <p>Each program gets a process group and a mark (see {@link OperatingSystem}), and its
+ * descendants inherit both. A small shell script in a session of its own waits until the pipe from
+ * the lab closes. Then it kills the groups of the programs that still run and all processes with
+ * the lab's marks, and deletes the lab's temporary folders.
  */
 final class ProcessGuard {
-    /**
-     * The first digits of all marks that this JVM assigns. Each mark adds 8 digits and stays below
-     * 2^63.
-     */
-    private static final String LAB =
-            "5" + ThreadLocalRandom.current().nextLong(1_000_000_000L, 10_000_000_000L);
+    /** The guard of this JVM's programs. */
+    static final ProcessGuard LAB = new ProcessGuard(OperatingSystem.current());
 
-    private static final String LIMIT = "Max file size";
     private static final int KILL_SECONDS = 5;
-    private static final String FOLDER = "raftlab-" + LAB + "-";
 
     /**
      * Temporary folders are kept in memory, where a sync takes no time. This is safe, because the
@@ -43,15 +42,15 @@ final class ProcessGuard {
      */
     private static final Path MEMORY = Path.of("/dev/shm");
 
-    private static final Path SETSID = Path.of("/usr/bin/setsid");
-    private static final Path PRLIMIT = Path.of("/usr/bin/prlimit");
-
+    /** Each line of its input replaces the list of groups. */
     private static final String WATCHDOG =
             """
             trap '' HUP INT TERM
-            read -r _
+            groups=
+            while read -r line; do groups=$line; done
+            for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done
             for round in 1 2 3 4 5 6 7 8 9 10; do
-              found=$(grep -ls "^Max file size *$1" /proc/[0-9]*/limits | tr -dc '0-9\\n')
+              found=$(%s)
               [ -n "$found" ] || break
               kill -9 $found 2>/dev/null
             done
@@ -61,17 +60,30 @@ final class ProcessGuard {
     /** A node of a cluster; the folder identifies the cluster. */
     private record Owner(String node, Path folder) {}
 
-    private static final Map<Owner, String> MARKS = new ConcurrentHashMap<>();
-    private static long markCount;
+    private final OperatingSystem system;
+
+    /** The first digits of all marks. Each mark adds 8 digits and stays below 2^63. */
+    private final String prefix =
+            "5" + ThreadLocalRandom.current().nextLong(1_000_000_000L, 10_000_000_000L);
+
+    private final Map<Owner, String> marks = new ConcurrentHashMap<>();
+    private final Set<Long> groups = new TreeSet<>();
+    private long markCount;
 
     /** The shell script. Its standard input closes when the lab ends. */
-    private static @Nullable Process watchdog;
+    private @Nullable Process watchdog;
 
-    private ProcessGuard() {}
+    ProcessGuard(OperatingSystem system) {
+        this.system = system;
+    }
 
     /** Creates a folder that is deleted at the latest when the lab ends. */
-    static Path temporaryFolder() throws IOException {
-        return Files.createTempDirectory(folders(), FOLDER);
+    Path temporaryFolder() throws IOException {
+        return Files.createTempDirectory(folders(), folderName());
+    }
+
+    private String folderName() {
+        return "raftlab-" + prefix + "-";
     }
 
     private static Path folders() {
@@ -79,38 +91,56 @@ final class ProcessGuard {
     }
 
     /**
-     * Returns the command that starts a program with its mark, in its own session and process
-     * group, so that Ctrl-C does not reach it.
+     * Starts a program with its mark, in its own session and process group, so that Ctrl-C does not
+     * reach it.
      *
      * @param folder the folder of the program's cluster
      */
-    static synchronized List<String> command(List<String> program, String node, Path folder)
-            throws IOException {
-        Process running = watchdog;
-        if (running == null || !running.isAlive()) {
+    Process start(ProcessBuilder program, String node, Path folder) throws IOException {
+        String mark = mark(new Owner(node, folder));
+        Process process =
+                program.command(system.inOwnSession(system.marked(program.command(), mark)))
+                        .start();
+        changeGroups(process.pid(), true);
+        // The number of a group that has ended may soon belong to somebody else.
+        var _ = process.onExit().thenRun(() -> changeGroups(process.pid(), false));
+        return process;
+    }
+
+    /** Returns a node's mark, and starts the watchdog if it does not run. */
+    private synchronized String mark(Owner owner) throws IOException {
+        if (watchdog == null || !watchdog.isAlive()) {
             List<String> script =
-                    List.of("/bin/sh", "-c", WATCHDOG, "guard", LAB, folders() + "/" + FOLDER);
+                    List.of(
+                            "/bin/sh",
+                            "-c",
+                            WATCHDOG.formatted(system.markedProcessesCommand()),
+                            "guard",
+                            prefix,
+                            folders() + "/" + folderName());
             watchdog =
-                    new ProcessBuilder(with(SETSID, List.of(), script))
+                    new ProcessBuilder(system.inOwnSession(script))
                             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                             .redirectError(ProcessBuilder.Redirect.DISCARD)
                             .start();
         }
-        String mark =
-                MARKS.computeIfAbsent(
-                        new Owner(node, folder), _ -> LAB + String.format("%08d", markCount++));
-        return with(SETSID, List.of(), with(PRLIMIT, List.of("--fsize=" + mark + ":"), program));
+        return marks.computeIfAbsent(owner, _ -> prefix + String.format("%08d", markCount++));
     }
 
-    /** Prefixes a command with a tool and its options, if the tool is installed. */
-    private static List<String> with(Path tool, List<String> options, List<String> command) {
-        List<String> whole = new ArrayList<>();
-        if (Files.isExecutable(tool)) {
-            whole.add(tool.toString());
-            whole.addAll(options);
+    private synchronized void changeGroups(long group, boolean runs) {
+        if (runs) {
+            groups.add(group);
+        } else {
+            groups.remove(group);
         }
-        whole.addAll(command);
-        return whole;
+        String line = groups.stream().map(String::valueOf).collect(Collectors.joining(" "));
+        try {
+            OutputStream input = Objects.requireNonNull(watchdog).getOutputStream();
+            input.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
+            input.flush();
+        } catch (IOException e) {
+            // The watchdog was killed. The start of the next program replaces it.
+        }
     }
 
     /**
@@ -118,25 +148,28 @@ final class ProcessGuard {
      *
      * @return one sentence for each node that left processes, by node
      */
-    static Map<String, String> endLeftBehind(Path folder) {
+    Map<String, String> endLeftBehind(Path folder) {
         Map<String, String> nodes = new HashMap<>();
-        MARKS.forEach(
+        marks.forEach(
                 (owner, mark) -> {
                     if (owner.folder.equals(folder)) {
                         nodes.put(mark, owner.node);
                     }
                 });
         Map<String, List<ProcessHandle>> left = new TreeMap<>();
-        ProcessHandle.allProcesses()
+        new TreeMap<>(system.marks(prefix))
                 .forEach(
-                        process -> {
-                            String node = nodes.get(fileSizeLimit(process.pid()));
+                        (pid, mark) -> {
+                            String node = nodes.get(mark);
+                            ProcessHandle process = ProcessHandle.of(pid).orElse(null);
                             // A process without a command has ended already.
-                            if (node != null && process.info().command().isPresent()) {
+                            if (node != null
+                                    && process != null
+                                    && process.info().command().isPresent()) {
                                 left.computeIfAbsent(node, _ -> new ArrayList<>()).add(process);
                             }
                         });
-        MARKS.keySet().removeIf(owner -> owner.folder.equals(folder));
+        marks.keySet().removeIf(owner -> owner.folder.equals(folder));
         Map<String, String> sentences = new TreeMap<>();
         left.forEach(
                 (node, processes) -> {
@@ -161,18 +194,6 @@ final class ProcessGuard {
     private static void end(ProcessHandle process) {
         if (process.destroyForcibly()) {
             process.onExit().completeOnTimeout(process, KILL_SECONDS, TimeUnit.SECONDS).join();
-        }
-    }
-
-    /** Returns the file size limit of a process, or "". */
-    private static String fileSizeLimit(long pid) {
-        try (Stream<String> limits = Files.lines(Path.of("/proc/" + pid + "/limits"))) {
-            return limits.filter(line -> line.startsWith(LIMIT))
-                    .map(line -> line.substring(LIMIT.length()).strip().split(" ", 2)[0])
-                    .findFirst()
-                    .orElse("");
-        } catch (IOException | UncheckedIOException e) {
-            return ""; // The process has ended.
         }
     }
 }

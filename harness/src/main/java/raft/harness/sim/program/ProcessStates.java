@@ -1,9 +1,7 @@
 package raft.harness.sim.program;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import raft.harness.os.OperatingSystem;
+
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -21,33 +19,11 @@ final class ProcessStates {
     static Count of(ProcessHandle process) {
         List<String> states =
                 Stream.concat(Stream.of(process), process.descendants())
-                        .map(one -> state(one.pid()))
+                        .map(one -> OperatingSystem.current().state(one.pid()))
                         .filter(state -> !state.isEmpty() && !state.equals("Z"))
                         .toList();
         return new Count(
                 states.stream().filter(state -> state.equalsIgnoreCase("T")).count(),
                 states.size());
-    }
-
-    /** Returns the letter that ps shows for a process, or "" if it is gone. */
-    private static String state(long pid) {
-        try {
-            if (Files.isDirectory(Path.of("/proc/self"))) {
-                String stat =
-                        Files.readString(
-                                Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
-                // The state follows the program's name, which may contain anything.
-                return firstLetter(stat.substring(stat.lastIndexOf(')') + 1));
-            }
-            Process ps = new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(pid)).start();
-            return firstLetter(
-                    new String(ps.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1));
-        } catch (IOException e) {
-            return "";
-        }
-    }
-
-    private static String firstLetter(String text) {
-        return text.isBlank() ? "" : text.strip().substring(0, 1);
     }
 }

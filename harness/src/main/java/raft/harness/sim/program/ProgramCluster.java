@@ -283,7 +283,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     /** Subclasses must end the processes before they call this. */
     @Override
     public void close() {
-        ProcessGuard.endLeftBehind(settings.folder()).values().forEach(remarks);
+        ProcessGuard.LAB.endLeftBehind(settings.folder()).values().forEach(remarks);
         try {
             messages.close();
         } catch (IOException e) {

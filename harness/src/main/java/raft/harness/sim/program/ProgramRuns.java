@@ -99,7 +99,7 @@ public final class ProgramRuns {
 
     private static Path temporaryFolder() {
         try {
-            return ProcessGuard.temporaryFolder();
+            return ProcessGuard.LAB.temporaryFolder();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create a temporary folder", e);
         }

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
 import raft.harness.judge.Judgment;
+import raft.harness.os.Signal;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -361,7 +362,7 @@ public final class RealTimeCluster extends ProgramCluster {
     void terminate(ProgramNode node) {
         Life life = lives.get(node.number);
         if (life != null) {
-            life.process.signal(Signals.TERM);
+            life.process.signal(Signal.TERM);
         }
     }
 
@@ -381,12 +382,12 @@ public final class RealTimeCluster extends ProgramCluster {
 
     @Override
     void freeze(ProgramNode node) {
-        signal(node, Signals.STOP);
+        signal(node, Signal.STOP);
     }
 
     @Override
     void thaw(ProgramNode node) {
-        signal(node, Signals.CONT);
+        signal(node, Signal.CONT);
     }
 
     @Override
@@ -395,7 +396,7 @@ public final class RealTimeCluster extends ProgramCluster {
         return life == null ? new ProcessStates.Count(0, 0) : life.process.states();
     }
 
-    private void signal(ProgramNode node, int signal) {
+    private void signal(ProgramNode node, Signal signal) {
         Life life = lives.get(node.number);
         if (life != null) {
             life.process.signal(signal);

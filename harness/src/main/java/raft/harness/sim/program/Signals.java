@@ -1,5 +1,8 @@
 package raft.harness.sim.program;
 
+import raft.harness.os.OperatingSystem;
+import raft.harness.os.Signal;
+
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
@@ -9,11 +12,6 @@ import java.lang.invoke.MethodHandle;
  * Sends signals to processes. Java itself can neither freeze a process nor reach a process group.
  */
 final class Signals {
-    static final int KILL = 9;
-    static final int TERM = 15;
-    static final int CONT = 18;
-    static final int STOP = 19;
-
     @SuppressWarnings("restricted") // The lab starts Java with native access enabled.
     private static final MethodHandle C_KILL =
             Linker.nativeLinker()
@@ -27,7 +25,7 @@ final class Signals {
     private Signals() {}
 
     /** Sends a signal to a process and its group. Returns false if the process is gone. */
-    static boolean sendToGroup(long leader, int signal) {
+    static boolean sendToGroup(long leader, Signal signal) {
         // A process that has just started may not have a group of its own yet.
         return send(-leader, signal) || send(leader, signal);
     }
@@ -36,12 +34,13 @@ final class Signals {
      * Sends a signal to a process, or to a group if {@code pid} is negative. Returns false if there
      * is no such process or group.
      */
-    static boolean send(long pid, int signal) {
+    static boolean send(long pid, Signal signal) {
         if (pid == 0 || pid == -1 || pid == 1) {
             throw new IllegalArgumentException("no process of the lab has the number " + pid);
         }
         try {
-            return (int) C_KILL.invokeExact((int) pid, signal) == 0;
+            return (int) C_KILL.invokeExact((int) pid, OperatingSystem.current().number(signal))
+                    == 0;
         } catch (Throwable e) {
             throw new IllegalStateException("kill(2) cannot be called", e);
         }

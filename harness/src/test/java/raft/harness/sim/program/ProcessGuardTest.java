@@ -24,7 +24,7 @@ class ProcessGuardTest {
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Program parent = Program.find("sh", List.of("-c", "env -i sleep 600 & read -r _"));
-        System.out.println(ProcessGuard.temporaryFolder());
+        System.out.println(ProcessGuard.LAB.temporaryFolder());
         System.out.println(new NodeProcess(parent, "n1", Path.of(arguments[0])).pid());
         Thread.sleep(600_000);
     }

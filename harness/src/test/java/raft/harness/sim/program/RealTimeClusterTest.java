@@ -172,7 +172,7 @@ class RealTimeClusterTest {
         cluster.close();
 
         assertThat(remarks).singleElement().asString().startsWith("n1 " + remark);
-        assertThat(ProcessGuard.endLeftBehind(folder)).isEmpty();
+        assertThat(ProcessGuard.LAB.endLeftBehind(folder)).isEmpty();
     }
 
     @Test

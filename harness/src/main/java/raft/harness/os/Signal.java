@@ -1,0 +1,9 @@
+package raft.harness.os;
+
+/** The signals that the lab sends. Their numbers depend on the {@link OperatingSystem}. */
+public enum Signal {
+    KILL,
+    TERM,
+    STOP,
+    CONT
+}
