@@ -16,8 +16,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Tests {@code .ci/get}, which downloads a missing JDK or Maven. A local HTTP server provides the
@@ -32,6 +35,8 @@ final class MissingToolsTest {
     @TempDir private Path folder;
     private HttpServer server;
     private String address;
+    private String path = System.getenv("PATH");
+    private final List<String> queries = new CopyOnWriteArrayList<>();
 
     @BeforeEach
     void startServer() throws Exception {
@@ -39,6 +44,8 @@ final class MissingToolsTest {
         server.createContext(
                 "/",
                 exchange -> {
+                    Optional.ofNullable(exchange.getRequestURI().getQuery())
+                            .ifPresent(queries::add);
                     byte[] file = files.get(exchange.getRequestURI().getPath());
                     exchange.sendResponseHeaders(
                             file == null ? 404 : 200, file == null ? -1 : file.length);
@@ -92,12 +99,36 @@ final class MissingToolsTest {
         assertThat(folder.resolve("raft-lab")).isEmptyDirectory();
     }
 
+    @Test
+    void macGetsItsOwnJdkWithoutGnuTools() throws Exception {
+        byte[] archive = archive("jdk-25/Contents/Home/bin/javac");
+        offerJdk(archive, checksum("SHA-256", archive));
+        path = FakeMac.path(folder);
+
+        assertThat(get("jdk")).endsWith("JDK 25 is in " + folder.resolve("raft-lab/jdk"));
+        assertThat(queries)
+                .containsExactly("architecture=aarch64&image_type=jdk&os=mac&vendor=eclipse");
+    }
+
+    @Test
+    void macGetsALinuxRuntimeForTheEnginesProcessor() throws Exception {
+        byte[] archive = archive("jdk-25-jre/bin/java");
+        offerJdk(archive, checksum("SHA-256", archive));
+        path = FakeMac.path(folder);
+
+        get("jre-linux-amd64");
+
+        assertThat(folder.resolve("raft-lab/jre-linux-amd64/bin/java")).isExecutable();
+        assertThat(queries)
+                .containsExactly("architecture=x64&image_type=jre&os=linux&vendor=eclipse");
+    }
+
     private void offerJdk(byte[] archive, String checksum) {
         files.put("/jdk.tar.gz", archive);
         files.put(
                 "/v3/assets/latest/25/hotspot",
                 """
-                [ { "binary": { "package": {
+                [ { "binary": { "installer": { "checksum": "00", "link": "jdk.pkg" }, "package": {
                   "checksum": "%s",
                   "checksum_link": "%s/jdk.tar.gz.sha256.txt",
                   "link": "%s/jdk.tar.gz"
@@ -129,7 +160,7 @@ final class MissingToolsTest {
         ProcessBuilder builder =
                 new ProcessBuilder(CommandRun.HOME.resolve(".ci/get").toString(), tool)
                         .redirectErrorStream(true);
-        builder.environment().merge("PATH", folder.resolve("bin") + ":", (path, bin) -> bin + path);
+        builder.environment().put("PATH", folder.resolve("bin") + ":" + path);
         builder.environment().put("XDG_CACHE_HOME", folder.toString());
         builder.environment().put("RAFT_JDK_API", address);
         builder.environment().put("RAFT_MAVEN_REPOSITORY", address);
