@@ -16,6 +16,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,6 +62,15 @@ final class SwarmContainersTest {
         manager = CommandRun.lines(SWARM, "up", lab).getLast();
         // The two engines now have their own copies of the image.
         CommandRun.lines("docker", "image", "rm", "-f", lab, BASE);
+    }
+
+    /** An engine that finds the machine's containerd uses it, and then starts no container. */
+    @Test
+    void enginesDoNotSeeTheContainerdOfTheMachine() throws Exception {
+        String pid = Files.readString(Path.of(URI.create(manager)).resolveSibling("pid")).strip();
+        assertThat(Path.of("/proc", pid, "mounts"))
+                .content()
+                .contains("tmpfs /run/containerd tmpfs");
     }
 
     @AfterAll
