@@ -186,7 +186,7 @@ public final class WhyCommand implements Callable<Integer> {
                                 || (!meaningOptions.isGiven()
                                         && (model == null
                                                 || model.equals(history.header().model())));
-                if (!isRecorded || !printStory(files)) {
+                if (failures.getFirst().hasMoment() && (!isRecorded || !printStory(files))) {
                     printMessages(failures.getFirst().lastMessages(files, history));
                 }
                 printRepeat(files);
@@ -341,7 +341,9 @@ public final class WhyCommand implements Callable<Integer> {
         if (why != null && !why.events().isEmpty()) {
             printOperations(why);
         }
-        out.println("What the cluster was doing:");
+        if (!context.surroundings().isEmpty()) {
+            out.println("What the cluster was doing:");
+        }
         context.surroundings()
                 .forEach(
                         line ->

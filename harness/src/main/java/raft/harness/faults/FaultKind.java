@@ -445,6 +445,17 @@ public enum FaultKind {
                 .toList();
     }
 
+    /** Whether this kind selects the leader first, but is the same fault on any other node. */
+    public boolean onlyPrefersLeader() {
+        return Set.of(
+                        PARTITION_FLAPPING,
+                        RESTART_ROLLING,
+                        PACKETS_LOSS_LINK,
+                        PACKETS_DELAY_LINK,
+                        RESOURCES_MEMORY)
+                .contains(this);
+    }
+
     /** Returns all kinds that select the leader first. */
     public static Set<FaultKind> forLeader() {
         return Stream.of(values())

@@ -1,5 +1,7 @@
 package raft.harness.faults;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.faults.FaultChoice.Request;
 import raft.harness.faults.FaultKind.Family;
 
@@ -87,6 +89,18 @@ public record FaultPlan(List<PlannedFault> faults) {
                         .toList());
     }
 
+    /** Returns this plan for a cluster that cannot say which node leads. */
+    public FaultPlan withoutKnownLeader() {
+        return new FaultPlan(
+                faults.stream()
+                        .map(
+                                fault ->
+                                        fault.kind().onlyPrefersLeader()
+                                                ? fault.aimedAt(Target.ANY)
+                                                : fault)
+                        .toList());
+    }
+
     /** Returns the name of the spare node, which a cluster starts only if a fault needs it. */
     public static String spareBeside(List<String> members) {
         return "n" + (members.size() + 1);
@@ -148,8 +162,23 @@ public record FaultPlan(List<PlannedFault> faults) {
      */
     public static FaultPlan generate(
             long seed, List<String> nodes, FaultChoice choice, long runMillis) {
+        return generate(seed, nodes, choice, runMillis, null);
+    }
+
+    /**
+     * Like {@link #generate(long, List, FaultChoice, long)}, at another pace.
+     *
+     * @param intervalMillis about how long each fault lasts, and each pause between two faults;
+     *     null for the usual pace
+     */
+    public static FaultPlan generate(
+            long seed,
+            List<String> nodes,
+            FaultChoice choice,
+            long runMillis,
+            @Nullable Long intervalMillis) {
         if (nodes.size() == 1 && choice.kinds().stream().anyMatch(FaultKind::needsSeveralNodes)) {
-            return generate(seed, nodes, choice.ofOneNode(), runMillis);
+            return generate(seed, nodes, choice.ofOneNode(), runMillis, intervalMillis);
         }
         if (choice.requests().isEmpty() || nodes.isEmpty()) {
             return NONE;
@@ -158,7 +187,13 @@ public record FaultPlan(List<PlannedFault> faults) {
         long warmUpMillis = Math.min(WARM_UP_MILLIS, runMillis / 8);
         long usableMillis = runMillis - warmUpMillis;
         int slotCount =
-                Math.toIntExact(Math.max(choice.requests().size(), usableMillis / SLOT_MILLIS));
+                Math.toIntExact(
+                        Math.max(
+                                choice.requests().size(),
+                                usableMillis
+                                        / (intervalMillis == null
+                                                ? SLOT_MILLIS
+                                                : 2 * intervalMillis)));
         long slotMillis = usableMillis / slotCount;
         List<Request> turns = turns(random, choice.requests(), slotCount);
         List<PlannedFault> faults = new ArrayList<>();

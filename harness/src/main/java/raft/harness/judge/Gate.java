@@ -189,7 +189,8 @@ public record Gate(String name, boolean passed, String words) {
         List<RunRecord.FaultRecord> counted = request.isForFamily() ? active : proven;
         boolean missedLeader =
                 record.leaderChanges().isEmpty()
-                        && FaultKind.forLeader().containsAll(request.kinds());
+                        && FaultKind.forLeader().containsAll(request.kinds())
+                        && !request.kinds().stream().allMatch(FaultKind::onlyPrefersLeader);
         boolean met =
                 !missedLeader && counted.stream().anyMatch(fault -> request.isMetBy(fault.planned));
         long unhealed = faults.stream().filter(RunRecord.FaultRecord::mayLast).count();

@@ -30,6 +30,11 @@ public record Judgment(Outcome outcome, String rule, String words, long millis) 
     public static final String LOG_LINE = "log line";
 
     /**
+     * The rule that the cluster serves the share of requests that {@code --availability} asks for.
+     */
+    public static final String AVAILABILITY = "availability";
+
+    /**
      * The rule that the cluster must make progress. The names of other rules about progress also
      * begin with "liveness".
      */

@@ -32,6 +32,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
         return switch (rule) {
             case "" -> "The history is not linearizable: the system under test is wrong";
             case Judgment.CRASH -> "A node crashed";
+            case Judgment.AVAILABILITY -> "Too few requests were served";
             case Judgment.LOG_LINE -> "A node logged a failure";
             case Judgment.PROGRAM -> "The program broke a rule";
             default -> "A rule is broken: " + rule;
@@ -98,7 +99,15 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
         return context(run, NodeLane.read(run.folder(), toNanos / 1000, problem -> {}), history);
     }
 
+    /** Whether this failure happened at a moment, and is not a sum over the whole run. */
+    public boolean hasMoment() {
+        return !rule.equals(Judgment.AVAILABILITY);
+    }
+
     Context context(RunFiles run, List<NodeLane> nodes, HistoryIndex history) {
+        if (!hasMoment()) {
+            return new Context("", List.of());
+        }
         List<FaultSpan> faults = FaultSpan.of(history);
         List<String> surroundings =
                 new ArrayList<>(Leadership.between(nodes, fromNanos / 1000, toNanos / 1000));

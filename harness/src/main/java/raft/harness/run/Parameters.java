@@ -22,6 +22,9 @@ import java.util.List;
  * @param planFile file that the fault plan came from, or null if it was generated from the seed
  * @param repeat the exact command that repeats the run
  * @param versions versions of the lab, Java and the operating system
+ * @param faultIntervalMillis time from the start of a fault to its end, and from there to the next
+ *     fault; null for the usual pace
+ * @param availability share of the requests that must be served, or null
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Parameters(
@@ -43,7 +46,54 @@ public record Parameters(
         long operationTimeoutMillis,
         long seed,
         String repeat,
-        List<String> versions) {
+        List<String> versions,
+        @Nullable Long faultIntervalMillis,
+        @Nullable Double availability) {
+    /** Creates parameters with the usual pace of faults and no demand for availability. */
+    public Parameters(
+            String run,
+            String cluster,
+            String system,
+            @Nullable String image,
+            @Nullable String bin,
+            @Nullable String plantedBug,
+            int nodes,
+            String workload,
+            List<String> faults,
+            List<String> logFailures,
+            boolean selfTest,
+            @Nullable String planFile,
+            long timeMillis,
+            double rate,
+            int concurrency,
+            long operationTimeoutMillis,
+            long seed,
+            String repeat,
+            List<String> versions) {
+        this(
+                run,
+                cluster,
+                system,
+                image,
+                bin,
+                plantedBug,
+                nodes,
+                workload,
+                faults,
+                logFailures,
+                selfTest,
+                planFile,
+                timeMillis,
+                rate,
+                concurrency,
+                operationTimeoutMillis,
+                seed,
+                repeat,
+                versions,
+                null,
+                null);
+    }
+
     public Parameters {
         faults = List.copyOf(faults);
         logFailures = List.copyOf(logFailures);

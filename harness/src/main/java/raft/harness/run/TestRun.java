@@ -23,6 +23,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultPlan;
 import raft.harness.judge.Acknowledged;
+import raft.harness.judge.Availability;
 import raft.harness.judge.FinalStates;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judgment;
@@ -290,7 +291,9 @@ public final class TestRun {
         }
         Map<FaultKind, String> impossible = new EnumMap<>(FaultKind.class);
         if (!cluster.whyNoLeader().isEmpty()) {
-            FaultKind.forLeader().forEach(kind -> impossible.put(kind, cluster.whyNoLeader()));
+            FaultKind.forLeader().stream()
+                    .filter(kind -> !kind.onlyPrefersLeader())
+                    .forEach(kind -> impossible.put(kind, cluster.whyNoLeader()));
         }
         boolean alone = cluster.nodes().size() + cluster.spares().size() == 1;
         // Maelstrom runs a single program with --nemesis partition, and its command lines work
@@ -362,7 +365,11 @@ public final class TestRun {
                         parameters.seed(),
                         Stream.concat(cluster.nodes().stream(), cluster.spares().stream()).toList(),
                         addsRecipes ? choice.forPrograms() : choice,
-                        parameters.timeMillis());
+                        parameters.timeMillis(),
+                        parameters.faultIntervalMillis());
+        if (!cluster.whyNoLeader().isEmpty()) {
+            plan = plan.withoutKnownLeader();
+        }
         folder.save("plan.json", PlanFile.document(plan, null));
     }
 
@@ -588,6 +595,12 @@ public final class TestRun {
             // different kind of index.
             if (parameters.system().equals(OUR_PROTOCOL)) {
                 judgments.addAll(Acknowledged.lost(history, startMillis));
+            }
+            Double availability = parameters.availability();
+            if (availability != null) {
+                judgments.add(
+                        Availability.judge(
+                                history, availability, parameters.timeMillis() * 1_000_000));
             }
             Verdict verdict = Checker.check(history, Models.named(workload.model()), budget);
             // Keep a violation that was found during the run, even if this check runs out of budget

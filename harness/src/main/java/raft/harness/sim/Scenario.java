@@ -282,6 +282,9 @@ public record Scenario(
 
     /** Returns the names of a cluster's initial members. */
     public static List<String> members(SimOptions options) {
+        if (!options.names().isEmpty()) {
+            return options.names().subList(0, options.nodeCount());
+        }
         return IntStream.rangeClosed(1, options.nodeCount()).mapToObj(i -> "n" + i).toList();
     }
 }

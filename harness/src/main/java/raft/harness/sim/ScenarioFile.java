@@ -12,6 +12,7 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.IntNode;
 import tools.jackson.databind.node.LongNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -122,6 +123,22 @@ public final class ScenarioFile {
     public static JsonNode completed(JsonNode document) {
         if (document.path("options") instanceof ObjectNode options) {
             options.putIfAbsent("chapter", IntNode.valueOf(0));
+            if (!options.has("names")) {
+                // Only the plan shows that the nodes were numbered from 0, as with --node-count.
+                List<String> order =
+                        document.at("/faults/0/order")
+                                .valueStream()
+                                .map(JsonNode::asString)
+                                .sorted()
+                                .toList();
+                ArrayNode names = options.putArray("names");
+                if (order.contains("n0")) {
+                    order.forEach(names::add);
+                }
+            }
+        }
+        if (document.path("options").path("network") instanceof ObjectNode network) {
+            network.putIfAbsent("exponentialNanos", LongNode.valueOf(0));
         }
         if (document.path("options").path("upkeep") instanceof ObjectNode upkeep) {
             upkeep.putIfAbsent("bulkNanos", LongNode.valueOf(0));

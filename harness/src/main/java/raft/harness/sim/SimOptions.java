@@ -1,5 +1,7 @@
 package raft.harness.sim;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import raft.kv.KeyValueStore;
 
 import java.util.List;
@@ -17,6 +19,8 @@ import java.util.function.UnaryOperator;
  * @param inflightAppendsMax see {@code RaftConfig.Limits}
  * @param upkeep snapshots, leases and actions of operators
  * @param chapter the chapter of docs/course whose rules a program must also obey; 0 for none
+ * @param names names of a program's nodes, of which the first {@code nodeCount} are used; empty for
+ *     n1, n2, …
  */
 public record SimOptions(
         long seed,
@@ -29,11 +33,17 @@ public record SimOptions(
         Disk disk,
         Process process,
         Upkeep upkeep,
-        int chapter) {
+        int chapter,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> names) {
     /** Number of chapters in docs/course. */
     private static final int CHAPTER_MAX = 7;
 
     public SimOptions {
+        names = List.copyOf(names);
+        if (!names.isEmpty() && names.size() < nodeCount) {
+            throw new IllegalArgumentException(
+                    "'names' must have " + nodeCount + " names, or none");
+        }
         if (chapter < 0 || chapter > CHAPTER_MAX) {
             throw new IllegalArgumentException(
                     "'chapter' must be 0 to " + CHAPTER_MAX + ", not " + chapter);
@@ -47,6 +57,7 @@ public record SimOptions(
      * @param slowPermille share of messages with a large delay
      * @param lossPermille share of messages that never arrive
      * @param duplicatePermille share of messages that arrive twice
+     * @param exponentialNanos mean of a further delay with an exponential distribution; 0 for none
      */
     public record Network(
             long minNanos,
@@ -54,7 +65,35 @@ public record SimOptions(
             int slowPermille,
             long slowMaxNanos,
             int lossPermille,
-            int duplicatePermille) {}
+            int duplicatePermille,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long exponentialNanos) {
+        /** Creates a network without exponential delays. */
+        public Network(
+                long minNanos,
+                long maxNanos,
+                int slowPermille,
+                long slowMaxNanos,
+                int lossPermille,
+                int duplicatePermille) {
+            this(
+                    minNanos,
+                    maxNanos,
+                    slowPermille,
+                    slowMaxNanos,
+                    lossPermille,
+                    duplicatePermille,
+                    0);
+        }
+
+        /** Returns the exponential part of a message's delay. */
+        public long exponentialDelay(long draw) {
+            if (exponentialNanos == 0) {
+                return 0;
+            }
+            double share = (Keyed.below(Keyed.part(draw, 6), 1 << 30) + 1.0) / (1 << 30);
+            return (long) (-exponentialNanos * StrictMath.log(share));
+        }
+    }
 
     /**
      * A node's disk.
@@ -148,7 +187,8 @@ public record SimOptions(
                 new Disk(200 * MICRO, 2 * MILLI, 10, 50 * MILLI, 50, 5, 64 << 10),
                 new Process(2, 20 * MILLI, 200),
                 new Upkeep(0, 0, 0, 0, KeyValueStore.SESSION_COUNT_MAX, 64 << 10, 16 << 10, -1),
-                0);
+                0,
+                List.of());
     }
 
     /**
@@ -203,7 +243,8 @@ public record SimOptions(
                                 draw.in(3) == 0 ? 64L << 20 : 400 + rather(draw.in(20_000), 20_000),
                                 draw.in(2) == 0 ? 100 + draw.in(500) : 16 << 10,
                                 draw.in(3) == 0 ? 10 : -1),
-                        0);
+                        0,
+                        List.of());
         SimOptions leasing = drawn.testingLeases(draw.in(4) == 0 ? 10 : 30);
         SimOptions hasty = draw.in(3) == 0 ? leasing.hasty() : leasing;
         return hasty.withWrites(
@@ -289,7 +330,8 @@ public record SimOptions(
                         16 << 10,
                         upkeep.chunkBytes,
                         upkeep.leaseDriftPercent),
-                chapter);
+                chapter,
+                names);
     }
 
     /**
@@ -367,7 +409,8 @@ public record SimOptions(
                         Math.min(process.hiccupMaxNanos, timeout * 3 / 2),
                         process.driftPpmMax),
                 upkeep,
-                chapter);
+                chapter,
+                names);
     }
 
     /** Returns these options with another number of members. */
@@ -385,6 +428,26 @@ public record SimOptions(
         return with(nodeCount, electionTimeoutNanos, number);
     }
 
+    /** Returns these options with other names for the nodes. */
+    public SimOptions withNames(List<String> members) {
+        boolean usual = members.equals(Scenario.members(withNodes(members.size())));
+        return usual
+                ? this
+                : new SimOptions(
+                        seed,
+                        nodeCount,
+                        electionTimeoutNanos,
+                        heartbeatNanos,
+                        appendBytesMax,
+                        inflightAppendsMax,
+                        network,
+                        disk,
+                        process,
+                        upkeep,
+                        chapter,
+                        members);
+    }
+
     private SimOptions with(int nodes, long timeoutNanos, int chapterNumber) {
         return new SimOptions(
                 seed,
@@ -397,7 +460,8 @@ public record SimOptions(
                 disk,
                 process,
                 upkeep,
-                chapterNumber);
+                chapterNumber,
+                names);
     }
 
     /**
@@ -456,7 +520,8 @@ public record SimOptions(
                 otherDisk,
                 otherProcess,
                 otherUpkeep,
-                chapter);
+                chapter,
+                names);
     }
 
     /**

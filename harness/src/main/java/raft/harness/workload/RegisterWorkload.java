@@ -34,6 +34,8 @@ public final class RegisterWorkload implements Workload {
      * @param casPercent share of compare-and-sets among those operations; the rest are writes
      * @param hotPercent share of operations that go to the first active key (the hot key); the
      *     remaining operations are spread evenly over all active keys
+     * @param writesPerKey number of writes and compare-and-sets after which a key is replaced; 0
+     *     for no limit
      */
     public record Options(
             double ratePerSecond,
@@ -41,7 +43,8 @@ public final class RegisterWorkload implements Workload {
             int operationsPerKey,
             int readPercent,
             int casPercent,
-            int hotPercent) {
+            int hotPercent,
+            int writesPerKey) {
         public Options {
             if (!(ratePerSecond > 0) || activeKeyCount < 1 || operationsPerKey < 1) {
                 throw new IllegalArgumentException(
@@ -60,7 +63,7 @@ public final class RegisterWorkload implements Workload {
                 int operationsPerKey,
                 int readPercent,
                 int casPercent) {
-            this(ratePerSecond, activeKeyCount, operationsPerKey, readPercent, casPercent, 0);
+            this(ratePerSecond, activeKeyCount, operationsPerKey, readPercent, casPercent, 0, 0);
         }
 
         public static Options atRate(double ratePerSecond) {
@@ -76,6 +79,7 @@ public final class RegisterWorkload implements Workload {
     private final SplittableRandom random;
     private final ActiveKeys keys;
     private final Map<Value, Value> newestSeen = new HashMap<>();
+    private final Map<Value, Integer> writeCounts = new HashMap<>();
     private long writtenCount;
     private long nextStartNanos;
     private int casPercent;
@@ -157,6 +161,10 @@ public final class RegisterWorkload implements Workload {
         int percent = random.nextInt(100);
         if (reader || percent < options.readPercent) {
             return new Operation("read", key, Value.NIL);
+        }
+        if (options.writesPerKey > 0
+                && writeCounts.merge(key, 1, Integer::sum) == options.writesPerKey) {
+            keys.retire(key);
         }
         Value fresh = Value.of(++writtenCount);
         if (percent < options.readPercent + casPercent) {

@@ -17,6 +17,8 @@ import java.util.TreeMap;
  *     then rest for the same time
  * @param sessions whether clients use sessions in the workload named {@code retries}
  * @param cas whether clients send compare-and-sets in the workload named {@code register}
+ * @param writesPerKey number of writes and compare-and-sets on a register before a new key replaces
+ *     it; 0 for no limit
  */
 public record WorkloadOptions(
         int keys,
@@ -25,7 +27,8 @@ public record WorkloadOptions(
         int hotPercent,
         int burstMillis,
         boolean sessions,
-        boolean cas) {
+        boolean cas,
+        int writesPerKey) {
 
     WorkloadOptions(
             int keys,
@@ -34,7 +37,7 @@ public record WorkloadOptions(
             int hotPercent,
             int burstMillis,
             boolean sessions) {
-        this(keys, operationsPerKey, readPercent, hotPercent, burstMillis, sessions, true);
+        this(keys, operationsPerKey, readPercent, hotPercent, burstMillis, sessions, true, 0);
     }
 
     /**
@@ -63,12 +66,14 @@ public record WorkloadOptions(
                         number(given, "hot", hotPercent, 0, 100),
                         number(given, "burst", burstMillis, 0, 3_600_000),
                         onOff(given, "sessions", sessions),
-                        onOff(given, "cas", cas));
+                        onOff(given, "cas", cas),
+                        number(given, "writes", writesPerKey, 1, 100_000));
         if (!given.isEmpty()) {
             throw new IllegalArgumentException(
                     "a workload has no option '"
                             + given.keySet().iterator().next()
-                            + "'; choose from keys, per-key, reads, hot, burst, sessions, cas");
+                            + "'; choose from keys, per-key, writes, reads, hot, burst, sessions,"
+                            + " cas");
         }
         return chosen;
     }

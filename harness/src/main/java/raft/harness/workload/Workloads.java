@@ -148,6 +148,10 @@ public final class Workloads {
         if (!options.cas() && !name.equals("register")) {
             throw new IllegalArgumentException("only the workload register has the option cas=off");
         }
+        if (options.writesPerKey() > 0 && !List.of("register", "cas-register").contains(name)) {
+            throw new IllegalArgumentException(
+                    "only the workloads register and cas-register have the option writes");
+        }
         return new Spec(name, text, options);
     }
 
@@ -176,7 +180,8 @@ public final class Workloads {
                                 options.operationsPerKey(),
                                 options.readPercent(),
                                 casPercent,
-                                options.hotPercent()));
+                                options.hotPercent(),
+                                options.writesPerKey()));
         return options.burstMillis() > 0
                 ? new BurstyWorkload(workload, options.burstMillis() * 1_000_000L)
                 : workload;

@@ -357,6 +357,17 @@ final class TestRunTest {
     }
 
     @Test
+    void withoutAKnownLeaderANamedFaultThatOnlyPrefersItHitsAnyNode() throws Exception {
+        cluster.term = 0;
+        cluster.leaderYields = false;
+        cluster.leaderless = nanos -> true;
+        cluster.whyNoLeader = "nobody asks for the leader";
+        Results results = drawn("resources-memory", line -> {});
+        assertThat(failed(results)).isEmpty();
+        assertThat(results.faults()).isNotEmpty();
+    }
+
+    @Test
     void withoutAKnownLeaderNoLeaderFaultsArePickedAndALineSaysWhy() throws Exception {
         cluster.term = 0;
         cluster.leaderYields = false;

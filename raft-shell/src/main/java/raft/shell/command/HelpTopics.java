@@ -49,6 +49,7 @@ public final class HelpTopics {
                         "Settings, as in --workload counter:keys=1,hot=80:",
                         "  keys=N       number of keys in use at the same time",
                         "  per-key=N    requests per key before a new key takes its place",
+                        "  writes=N     the same, but counts only writes (register, cas-register)",
                         "  reads=N      some clients only read; the others read N % of the time",
                         "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",

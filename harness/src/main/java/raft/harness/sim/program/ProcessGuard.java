@@ -42,21 +42,6 @@ final class ProcessGuard {
      */
     private static final Path MEMORY = Path.of("/dev/shm");
 
-    /** Each line of its input replaces the list of groups. */
-    private static final String WATCHDOG =
-            """
-            trap '' HUP INT TERM
-            groups=
-            while read -r line; do groups=$line; done
-            for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done
-            for round in 1 2 3 4 5 6 7 8 9 10; do
-              found=$(%s)
-              [ -n "$found" ] || break
-              kill -9 $found 2>/dev/null
-            done
-            rm -rf "$2"*
-            """;
-
     /** A node of a cluster; the folder identifies the cluster. */
     private record Owner(String node, Path folder) {}
 
@@ -114,7 +99,7 @@ final class ProcessGuard {
                     List.of(
                             "/bin/sh",
                             "-c",
-                            WATCHDOG.formatted(system.markedProcessesCommand()),
+                            watchdogScript(),
                             "guard",
                             prefix,
                             folders() + "/" + folderName());
@@ -125,6 +110,23 @@ final class ProcessGuard {
                             .start();
         }
         return marks.computeIfAbsent(owner, _ -> prefix + String.format("%08d", markCount++));
+    }
+
+    /** Each line of the script's input replaces its list of groups. */
+    private String watchdogScript() {
+        return """
+        trap '' HUP INT TERM
+        groups=
+        while read -r line; do groups=$line; done
+        for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done
+        for round in 1 2 3 4 5 6 7 8 9 10; do
+          found=$(%s)
+          [ -n "$found" ] || break
+          kill -9 $found 2>/dev/null
+        done
+        rm -rf "$2"*
+        """
+                .formatted(system.markedProcessesCommand());
     }
 
     private synchronized void changeGroups(long group, boolean runs) {

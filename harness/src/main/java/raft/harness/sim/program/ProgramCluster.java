@@ -487,11 +487,12 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         var network = settings.network();
         long most =
                 quiet
-                        ? 4 * network.minNanos()
+                        ? Math.min(4 * network.minNanos(), network.maxNanos())
                         : Keyed.permille(draw, network.slowPermille())
                                 ? network.slowMaxNanos()
                                 : network.maxNanos();
-        return Keyed.between(Keyed.part(draw, 1), network.minNanos(), most);
+        return Keyed.between(Keyed.part(draw, 1), network.minNanos(), most)
+                + network.exponentialDelay(draw);
     }
 
     // ---- Time ----

@@ -492,7 +492,7 @@ public final class SimCluster implements Steppable {
                         Keyed.part(draw, 4),
                         isHandover ? SLOW_HANDOVER_PERMILLE : model.slowPermille());
         long most = slow ? model.slowMaxNanos() : model.maxNanos();
-        long delay = Keyed.between(draw, model.minNanos(), most);
+        long delay = Keyed.between(draw, model.minNanos(), most) + model.exponentialDelay(draw);
         arrive(from, receiver, message, nowNanos + lateNanos + delay);
     }
 
