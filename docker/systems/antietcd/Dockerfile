@@ -4,6 +4,8 @@ ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 COPY node/ /opt/node/
 COPY node_modules/ /opt/node_modules/
+RUN /opt/node/run --version || { apt-get update && apt-get install -y --no-install-recommends nodejs \
+ && ln -sf /usr/bin/node /opt/node/run && rm -r /var/lib/apt/lists/*; }
 RUN mkdir -p /data && chown 10001:10001 /data
 WORKDIR /data
 USER 10001:10001

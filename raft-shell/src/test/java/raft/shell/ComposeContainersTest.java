@@ -12,7 +12,9 @@ import raft.harness.docker.engine.Images;
 import raft.harness.system.ImageSource;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +58,37 @@ final class ComposeContainersTest {
         assertThat(kept.containers()).as("left behind").isEmpty();
 
         assertThat(lost.awaitEnd()).as(lost.err() + lost.out()).isEqualTo(1);
+    }
+
+    @Test
+    void serviceThatIsBuiltLeavesNoImageBehind() throws Exception {
+        Files.copy(EXAMPLE.resolve("../system/image/server"), folder.resolve("server"));
+        Files.writeString(
+                folder.resolve("Dockerfile"), "FROM " + image + "\nCOPY server /server\n");
+        Path file =
+                Files.writeString(
+                        folder.resolve("compose.yml"),
+                        """
+                        services:
+                          built: {build: ., command: perl /server 80 81 /tmp, expose: [80], profiles: [cluster]}
+                        """);
+
+        JsonNode results =
+                CommandRun.results(
+                        folder,
+                        0,
+                        "--time-limit 3s --rate 15 --concurrency 5 --faults none --leader"
+                                + " http://{host}:81/status",
+                        "--compose=" + file,
+                        "--client=" + EXAMPLE.resolve("client.py"));
+
+        String run =
+                JsonMapper.shared()
+                        .readTree(Path.of(results.get("run").asString(), "test.json"))
+                        .get("run")
+                        .asString();
+        assertThat(CommandRun.lines("docker", "images", "--format", "{{.Repository}}"))
+                .noneMatch(name -> name.contains(run));
     }
 
     private CommandRun run(String name, String... more) throws Exception {

@@ -31,8 +31,8 @@ final class OtherToolsHistoriesTest {
     /** Turns "0 write 1; 1 read nil -> 1; 2 cas [1 2] -> fail" into EDN, one after the other. */
     private static String edn(String operations) {
         var text = new StringBuilder();
-        for (String operation : operations.split("; ")) {
-            String[] sides = operation.split(" -> ");
+        for (String operation : operations.split("; ", -1)) {
+            String[] sides = operation.split(" -> ", -1);
             String[] words = sides[0].split(" ", 3);
             String end = sides.length > 1 ? sides[1] : words[2];
             String start = "{:process " + words[0] + " :f :" + words[1];
@@ -49,7 +49,7 @@ final class OtherToolsHistoriesTest {
     private static String porcupine(String... operations) {
         List<String> objects = new ArrayList<>();
         for (String operation : operations) {
-            String[] sides = operation.replace('\'', '"').split(" => ");
+            String[] sides = operation.replace('\'', '"').split(" => ", -1);
             int call = 10 * objects.size() + 1;
             objects.add(
                     "{\"ClientId\":0,\"Input\":%s,\"Call\":%d,\"Output\":%s,\"Return\":%d}"

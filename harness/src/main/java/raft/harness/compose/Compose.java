@@ -1,15 +1,16 @@
 package raft.harness.compose;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Runs Docker Compose, which is a plugin of the docker command or a program of its own. Version 1
@@ -26,12 +27,16 @@ final class Compose {
                             + "|(Creating|Pulling|Recreating|Starting) .*"
                             + "|time=.*level=warning.*|WARNING: .*");
 
+    private static final String PROFILES = "COMPOSE_PROFILES";
     private static final int WORDS_MAX = 500;
 
     private final List<String> name;
 
-    private Compose(List<String> name) {
+    private final boolean isVersionOne;
+
+    Compose(List<String> name) throws IOException {
         this.name = name;
+        this.isVersionOne = run(List.of("version", "--short")).startsWith("1.");
     }
 
     /**
@@ -42,10 +47,7 @@ final class Compose {
     static Compose find() throws IOException {
         for (List<String> name : NAMES) {
             try {
-                Compose found = new Compose(name);
-                String version = found.run(List.of("version"));
-                assert !version.isEmpty();
-                return found;
+                return new Compose(name);
             } catch (IOException e) {
                 // This one is missing; try the next one.
             }
@@ -55,6 +57,42 @@ final class Compose {
                         + " docker-compose' (docs.docker.com/compose/install)");
     }
 
+    /** Returns a file as Compose reads it, with the services of all profiles. */
+    String config(Path file) throws IOException {
+        return run(Map.of(PROFILES, "*"), List.of("-f", file.toString(), "config"));
+    }
+
+    /**
+     * Returns the services that {@code compose up} would start.
+     *
+     * @param profiles the profiles of each service; most services have none
+     */
+    Set<String> enabled(Path file, Map<String, List<String>> profiles) throws IOException {
+        if (profiles.values().stream().allMatch(List::isEmpty)) {
+            return profiles.keySet();
+        }
+        if (!isVersionOne) {
+            try {
+                return Set.copyOf(
+                        run(List.of("-f", file.toString(), "config", "--services"))
+                                .lines()
+                                .toList());
+            } catch (IOException e) {
+                // A service depends on one whose profile is off. The lab starts dependencies
+                // anyway.
+            }
+        }
+        List<String> wanted = List.of(System.getenv().getOrDefault(PROFILES, "").split(" *, *"));
+        return profiles.entrySet().stream()
+                .filter(
+                        service ->
+                                service.getValue().isEmpty()
+                                        || wanted.contains("*")
+                                        || !Collections.disjoint(service.getValue(), wanted))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
     /**
      * Runs a command.
      *
@@ -62,11 +100,11 @@ final class Compose {
      * @throws IOException if the command fails; the message quotes its error output
      */
     String run(List<String> arguments) throws IOException {
-        return run(null, arguments);
+        return run(Map.of(), arguments);
     }
 
-    /** Runs a command against the Docker engine at this address; null means the default engine. */
-    String run(@Nullable URI engine, List<String> arguments) throws IOException {
+    /** Runs a command with more environment variables. */
+    String run(Map<String, String> environment, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(name);
         command.addAll(arguments);
         Path errors = Files.createTempFile("compose", ".err");
@@ -75,9 +113,7 @@ final class Compose {
                     new ProcessBuilder(command)
                             .redirectInput(Path.of("/dev/null").toFile())
                             .redirectError(errors.toFile());
-            if (engine != null) {
-                builder.environment().put("DOCKER_HOST", engine.toString());
-            }
+            builder.environment().putAll(environment);
             Process process = builder.start();
             String output =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -69,10 +69,12 @@ final class ComposeFile {
     /** Services that the tested ones depend on. */
     private final Set<String> helpers = new TreeSet<>();
 
+    private final Set<String> leftOut = new TreeSet<>();
+
     /**
      * Reads a file.
      *
-     * @param services names of the services to test; empty for all
+     * @param services names of the services to test; empty for all that {@code compose up} starts
      * @param port the port that clients use; null for the first one that a service publishes or
      *     exposes
      * @throws IOException if these services cannot be tested as they are; the message is one
@@ -85,11 +87,9 @@ final class ComposeFile {
             throw new IOException(file + " does not exist; --compose takes your Compose file");
         }
         try {
-            return parse(
-                    compose.run(List.of("-f", file.toString(), "config")),
-                    file.toString(),
-                    services,
-                    port);
+            ObjectNode tree = tree(compose.config(file));
+            return new ComposeFile(
+                    tree, file.toString(), services, compose.enabled(file, profiles(tree)), port);
         } catch (YamlEngineException e) {
             throw new IOException(
                     "cannot parse Compose's output for " + file + ": " + e.getMessage(), e);
@@ -102,16 +102,44 @@ final class ComposeFile {
     static ComposeFile parse(
             String yaml, String file, List<String> services, @Nullable Integer port)
             throws IOException {
-        Object read = new Load(LoadSettings.builder().build()).loadFromString(yaml);
-        ObjectNode tree = JsonMapper.shared().valueToTree(read);
-        return new ComposeFile(tree, file, services, port);
+        ObjectNode tree = tree(yaml);
+        return new ComposeFile(tree, file, services, profiles(tree).keySet(), port);
     }
 
-    private ComposeFile(ObjectNode tree, String file, List<String> services, @Nullable Integer port)
+    private static ObjectNode tree(String yaml) {
+        Object read = new Load(LoadSettings.builder().build()).loadFromString(yaml);
+        return JsonMapper.shared().valueToTree(read);
+    }
+
+    /** Returns the profiles of each service. */
+    private static SortedMap<String, List<String>> profiles(ObjectNode tree) {
+        SortedMap<String, List<String>> profiles = new TreeMap<>();
+        tree.path("services")
+                .properties()
+                .forEach(
+                        service ->
+                                profiles.put(
+                                        service.getKey(),
+                                        texts(service.getValue().path("profiles"))));
+        return profiles;
+    }
+
+    /**
+     * @param enabled the services that need no profile, or whose profile is enabled
+     */
+    private ComposeFile(
+            ObjectNode tree,
+            String file,
+            List<String> services,
+            Set<String> enabled,
+            @Nullable Integer port)
             throws IOException {
         this.tree = tree;
-        Set<String> known = new TreeSet<>(tree.path("services").propertyNames());
-        List<String> tested = services.isEmpty() ? List.copyOf(known) : services;
+        Set<String> known = profiles(tree).keySet();
+        if (known.isEmpty()) {
+            throw new IOException(file + " has no services; --compose takes your Compose file");
+        }
+        List<String> tested = services.isEmpty() ? usualServices(file, enabled) : services;
         for (String name : tested) {
             if (!known.contains(name)) {
                 throw new IOException(
@@ -122,7 +150,12 @@ final class ComposeFile {
                                 + String.join(", ", known));
             }
         }
-        addDependencies(tested);
+        addDependencies(tested, enabled);
+        if (services.isEmpty()) {
+            known.stream()
+                    .filter(name -> !tested.contains(name) && !helpers.contains(name))
+                    .forEach(leftOut::add);
+        }
         for (String name : tested) {
             refuse(name);
             hosts.put(name, host(name, port));
@@ -132,10 +165,44 @@ final class ComposeFile {
         }
     }
 
-    private void addDependencies(List<String> tested) {
+    /** Returns the services to test if the user names none. */
+    private List<String> usualServices(String file, Set<String> enabled) throws IOException {
+        if (!enabled.isEmpty()) {
+            return enabled.stream().sorted().toList();
+        }
+        // Services of different profiles may be different clusters, which must not be tested as
+        // one.
+        SortedMap<String, List<String>> profiles = profiles(tree);
+        Set<String> all = new TreeSet<>();
+        profiles.values().forEach(all::addAll);
+        if (all.size() > 1) {
+            throw new IOException(
+                    "all services of "
+                            + file
+                            + " are in profiles ("
+                            + String.join(", ", all)
+                            + "); set COMPOSE_PROFILES, or name the services with --services");
+        }
+        return List.copyOf(profiles.keySet());
+    }
+
+    private void addDependencies(List<String> tested, Set<String> enabled) {
         List<String> open = new ArrayList<>(tested);
         while (!open.isEmpty()) {
             JsonNode needed = service(open.removeLast()).path("depends_on");
+            if (needed instanceof ObjectNode conditions) {
+                // An optional dependency does not enable a service's profile.
+                conditions.remove(
+                        conditions.propertyNames().stream()
+                                .filter(
+                                        name ->
+                                                !conditions
+                                                        .path(name)
+                                                        .path("required")
+                                                        .asBoolean(true))
+                                .filter(name -> !enabled.contains(name) && !tested.contains(name))
+                                .toList());
+            }
             Stream<String> names =
                     needed.isArray()
                             ? needed.valueStream().map(JsonNode::asString)
@@ -302,6 +369,11 @@ final class ComposeFile {
         return helpers;
     }
 
+    /** Returns the services that are not tested only because their profiles are not enabled. */
+    Set<String> leftOut() {
+        return leftOut;
+    }
+
     /**
      * Returns the file for one run.
      *
@@ -324,6 +396,11 @@ final class ComposeFile {
             service.put("restart", "no");
             service.putObject("logging").put("driver", "json-file");
             add(service, "labels", site.labels());
+            // Compose names such an image after the run, so no later run can use it. The labels let
+            // the lab remove it.
+            if (!service.has("image") && service.get("build") instanceof ObjectNode build) {
+                add(build, "labels", site.labels());
+            }
             if (service.get("deploy") instanceof ObjectNode deploy) {
                 deploy.remove("restart_policy");
             }

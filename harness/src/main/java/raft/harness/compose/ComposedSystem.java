@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -114,15 +115,37 @@ public final class ComposedSystem implements SystemUnderTest, Deployment {
     }
 
     @Override
+    public Set<Integer> otherPorts() {
+        return leader == null ? Set.of() : leader.ports();
+    }
+
+    @Override
+    public void published(String node, Map<Integer, InetSocketAddress> ports) throws IOException {
+        if (leader != null) {
+            leader.published(node, ports);
+        }
+    }
+
+    @Override
     public void start(Site site) throws IOException {
+        if (!file.leftOut().isEmpty()) {
+            remarks.accept(
+                    "left out, because their profiles are not enabled: "
+                            + String.join(", ", file.leftOut()));
+        }
         Path made = folder.resolve("compose.json");
         Files.writeString(made, file.forRun(site, folder.resolve("mounts")));
         String project = site.prefix().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+        Map<String, String> environment =
+                new HashMap<>(Map.of("DOCKER_HOST", site.engine().toString()));
+        if (!site.hasBuildKit()) {
+            // Otherwise Compose pulls BuildKit's image, and leaves a container of it running.
+            environment.put("DOCKER_BUILDKIT", "0");
+        }
         try {
             String output =
                     compose.run(
-                            site.engine(),
-                            List.of("-p", project, "-f", made.toString(), "up", "-d"));
+                            environment, List.of("-p", project, "-f", made.toString(), "up", "-d"));
             assert output != null;
         } catch (IOException e) {
             throw new IOException("Compose could not start the services: " + e.getMessage(), e);

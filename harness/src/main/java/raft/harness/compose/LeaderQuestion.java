@@ -2,6 +2,7 @@ package raft.harness.compose;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,7 +27,7 @@ import java.util.concurrent.TimeoutException;
  * Asks a node whether it is the leader, as load balancers do. The question is a URL or a shell
  * command. The node is the leader if the URL answers 200, or if the command exits with status 0.
  *
- * <p>{@code {address}} stands for the node's host and port, and {@code {host}} for its host alone.
+ * <p>{@link Placeholders} puts the node into the question.
  */
 final class LeaderQuestion {
     /** How long an answer may take. {@code docs/systems.md} names this limit. */
@@ -33,7 +35,10 @@ final class LeaderQuestion {
 
     private static final long PAUSE_MILLIS = 100;
 
-    private final String question;
+    private final Placeholders question;
+
+    /** For each node that is reached only through published ports, where its ports are. */
+    private final Map<String, Map<Integer, InetSocketAddress>> published = new HashMap<>();
 
     /** A made-up term for each node that says it leads. Each new leader gets the next number. */
     private final Map<String, Long> terms = new HashMap<>();
@@ -63,10 +68,14 @@ final class LeaderQuestion {
      * @throws IOException if the question is an invalid URL
      */
     LeaderQuestion(String question) throws IOException {
-        this.question = question;
-        if (isUrl()) {
+        this.question = new Placeholders(question);
+        if (this.question.isUrl()) {
             try {
-                var _ = request(filled("127.0.0.1", 1));
+                var _ =
+                        request(
+                                this.question.filled(
+                                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                                        null));
             } catch (IllegalArgumentException e) {
                 throw new IOException(
                         "invalid URL '"
@@ -78,12 +87,24 @@ final class LeaderQuestion {
         }
     }
 
-    private boolean isUrl() {
-        return question.matches("https?://.*");
+    /** Returns the ports of a node that the question names. */
+    Set<Integer> ports() {
+        return question.ports();
     }
 
-    private String filled(String host, int port) {
-        return question.replace("{address}", host + ":" + port).replace("{host}", host);
+    /**
+     * From now on, reaches a node through these addresses, by the node's port.
+     *
+     * @throws IOException if the question does not say which port it needs
+     */
+    synchronized void published(String node, Map<Integer, InetSocketAddress> ports)
+            throws IOException {
+        if (!question.namesItsPorts()) {
+            throw new IOException(
+                    "this machine cannot reach the addresses of containers, so --leader must name"
+                        + " the port that it asks; write {host}:PORT, or {host} and --port PORT");
+        }
+        published.put(node, ports);
     }
 
     /**
@@ -129,9 +150,9 @@ final class LeaderQuestion {
         }
         CompletableFuture<Answer> newest = asked.get(node);
         if (newest == null || newest.isDone()) {
-            String filled = filled(address.getAddress().getHostAddress(), address.getPort());
+            String filled = question.filled(address, published.get(node));
             newest =
-                    (isUrl() ? fetch(http, request(filled)) : run(filled))
+                    (question.isUrl() ? fetch(http, request(filled)) : run(filled))
                             .exceptionally(failure -> unknown(words(failure)))
                             .thenApply(answer -> keep(node, answer));
             asked.put(node, newest);

@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.docker.engine.Cleaner;
 import raft.harness.docker.engine.Containers;
+import raft.harness.docker.engine.DockerSettings;
 import raft.harness.docker.engine.Engine;
+import raft.harness.docker.engine.EngineAddress;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.docker.engine.Images;
 import raft.harness.docker.engine.Owner;
@@ -18,12 +20,13 @@ import raft.harness.docker.engine.PodShell;
 import raft.harness.docker.faults.PacketRules;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -57,9 +60,11 @@ public final class Doctor {
 
     private final List<Finding> findings = new ArrayList<>();
     private final Path nodeJar;
+    private final Consumer<String> progress;
 
-    private Doctor(Path nodeJar) {
+    private Doctor(Path nodeJar, Consumer<String> progress) {
         this.nodeJar = nodeJar;
+        this.progress = progress;
     }
 
     /** Result of one check. */
@@ -80,34 +85,44 @@ public final class Doctor {
      */
     public record Finding(String name, State state, boolean needed, String found, String remedy) {}
 
-    /** Runs all checks. Takes a second or two and leaves nothing behind. */
-    public static List<Finding> examine(Path nodeJar) {
-        Doctor doctor = new Doctor(nodeJar);
-        doctor.socket();
-        try (Engine engine = Engine.connect()) {
+    /**
+     * Runs all checks. Takes a second or two, unless the image with the nodes' Java is missing.
+     * That image is built to try it, and is the only thing that stays.
+     *
+     * @param progress receives one sentence about each step that takes time
+     */
+    public static List<Finding> examine(
+            DockerSettings settings, Path nodeJar, Consumer<String> progress) {
+        Doctor doctor = new Doctor(nodeJar, progress);
+        try (Engine engine = Engine.connect(settings)) {
+            doctor.socket(settings.address(), "");
             doctor.add(
                     "engine",
                     State.OK,
                     true,
-                    "Docker " + engine.version() + " speaks API " + engine.apiVersion(),
+                    (engine.isPodman() ? "Podman " : "Docker ")
+                            + engine.version()
+                            + " speaks API "
+                            + engine.apiVersion(),
                     "");
             doctor.withEngine(engine);
         } catch (EngineException e) {
-            // The message has the form "problem: remedy".
-            String message = String.valueOf(e.getMessage());
-            int colon = message.lastIndexOf(": ");
-            doctor.add(
-                    "engine",
-                    State.MISSING,
-                    true,
-                    colon < 0 ? message : message.substring(0, colon),
-                    colon < 0
-                            ? "docker/engine up"
-                            : message.substring(colon + 2).replaceFirst("^run (?=docker/)", ""));
-            doctor.add("images", State.UNKNOWN, false, "no engine to ask", "");
-            doctor.unknown("no engine to ask");
+            doctor.withoutEngine(settings, e);
         }
         return List.copyOf(doctor.findings);
+    }
+
+    private void withoutEngine(DockerSettings settings, EngineException failure) {
+        String remedy = failure.remedy();
+        try {
+            socket(settings.address(), remedy);
+        } catch (EngineException e) {
+            // The settings name no socket. The next finding says why.
+        }
+        add("engine", State.MISSING, true, failure.problem(), remedy);
+        add("images", State.UNKNOWN, false, "no engine to ask", "");
+        add("node-java", State.UNKNOWN, false, "no engine to ask", "");
+        unknown("no engine to ask");
     }
 
     /** Reports the checks that need a container as unknown. */
@@ -119,26 +134,22 @@ public final class Doctor {
         findings.add(new Finding(name, state, needed, found, remedy));
     }
 
-    private void socket() {
-        String told = System.getenv("DOCKER_HOST");
-        String host = told == null || told.isBlank() ? "unix:///var/run/docker.sock" : told;
-        if (!host.startsWith("unix://")) {
+    private void socket(EngineAddress address, String remedy) {
+        Path socket = address.socket();
+        if (socket == null) {
             return; // With a remote engine, the connection shows whether access is allowed.
         }
-        Path socket = Path.of(URI.create(host).getPath());
-        if (!Files.exists(socket)) {
-            add("socket", State.MISSING, true, socket + " does not exist", "docker/engine up");
-        } else if (!Files.isWritable(socket)) {
-            add(
-                    "socket",
-                    State.MISSING,
-                    true,
-                    "no permission on " + socket,
-                    "sudo usermod -aG docker "
-                            + System.getProperty("user.name")
-                            + ", then log in again");
+        String name =
+                socket
+                        + (address.context().isEmpty()
+                                ? ""
+                                : " (context " + address.context() + ")");
+        if (Files.isWritable(socket)) {
+            add("socket", State.OK, true, name + " is writable", "");
         } else {
-            add("socket", State.OK, true, socket + " is writable", "");
+            String found =
+                    Files.notExists(socket) ? name + " does not exist" : "no permission on " + name;
+            add("socket", State.MISSING, true, found, remedy);
         }
     }
 
@@ -156,9 +167,9 @@ public final class Doctor {
                             + ", kernel "
                             + or(info.getKernelVersion(), "unknown"),
                     "");
-            limits(info);
+            limits(info, engine.sharesKernel());
             String root = info.getDockerRootDir();
-            if (root != null) {
+            if (root != null && engine.sharesKernel()) {
                 findings.add(disk("disk-engine", Path.of(root)));
             }
             images(engine);
@@ -173,8 +184,13 @@ public final class Doctor {
         }
     }
 
-    /** Checks the machine's memory, its cores, and its support for CPU, memory and disk limits. */
-    private void limits(Info info) {
+    /**
+     * Checks the memory and cores of the engine's machine, and its support for CPU, memory and disk
+     * limits.
+     *
+     * @param isHere whether that is this machine, so that its files can be read
+     */
+    private void limits(Info info, boolean isHere) {
         boolean second = "2".equals(info.getCGroupVersion());
         boolean quota = Boolean.TRUE.equals(info.getCpuCfsQuota());
         add(
@@ -207,14 +223,14 @@ public final class Doctor {
         boolean blkio = Files.exists(controller);
         add(
                 "blkio",
-                blkio ? State.OK : State.MISSING,
+                !isHere ? State.UNKNOWN : blkio ? State.OK : State.MISSING,
                 false,
                 "control group for disks: "
-                        + (blkio ? "present" : "missing")
+                        + (!isHere ? "not visible from here" : blkio ? "present" : "missing")
                         + "; the fault disk-slow works without it",
-                blkio ? "" : "mount -t cgroup -o blkio blkio /sys/fs/cgroup/blkio");
-        Long total = info.getMemTotal();
-        long available = availableBytes(total == null ? 0 : total);
+                blkio || !isHere ? "" : "mount -t cgroup -o blkio blkio /sys/fs/cgroup/blkio");
+        long total = Objects.requireNonNullElse(info.getMemTotal(), 0L);
+        long available = isHere ? availableBytes(total) : total;
         boolean enough = available >= MEMORY_BYTES_MIN;
         add(
                 "memory",
@@ -255,21 +271,31 @@ public final class Doctor {
 
     private void images(Engine engine) throws IOException {
         Images.Outlook outlook = Images.outlook(engine, nodeJar);
-        boolean possible = outlook.present() || outlook.canBeMade();
-        add(
-                "images",
-                possible ? State.OK : State.MISSING,
-                true,
-                outlook.words(),
-                possible
-                        ? ""
-                        : "docker pull debian:bookworm-slim, or run ./raft test once as root on"
-                                + " Debian or Ubuntu");
+        add("images", State.OK, true, outlook.words(), "");
+        nodeJava(engine);
         if (outlook.net() == null) {
             unknown("not checked until the images are built");
             return;
         }
         inAContainer(engine, outlook.net());
+    }
+
+    private void nodeJava(Engine engine) throws IOException {
+        try {
+            String origin = Images.checkJava(engine, progress);
+            if (origin == null) {
+                add(
+                        "node-java",
+                        State.UNKNOWN,
+                        false,
+                        "not checked until the images are built",
+                        "");
+            } else {
+                add("node-java", State.OK, true, origin + " starts in the nodes' image", "");
+            }
+        } catch (EngineException e) {
+            add("node-java", State.MISSING, true, e.problem(), e.remedy());
+        }
     }
 
     /**
@@ -278,19 +304,11 @@ public final class Doctor {
      */
     private void etcd(Engine engine) {
         boolean made =
-                engine.commands().listImagesCmd().exec().stream()
-                        .map(image -> image.getRepoTags())
-                        .anyMatch(
-                                tags ->
-                                        tags != null
-                                                && Stream.of(tags)
-                                                        .anyMatch(
-                                                                t ->
-                                                                        t.startsWith(
-                                                                                "raftlab/etcd:")));
+                Cleaner.ownImages(engine).stream().anyMatch(tag -> tag.contains("raftlab/etcd:"));
+        boolean hasApt = Files.exists(Path.of("/usr/bin/apt-cache"));
+        // Without apt, the package is downloaded inside the image.
         boolean known =
-                Files.exists(Path.of("/usr/bin/apt-cache"))
-                        && outputOf("apt-cache", "show", "etcd-server").contains("Filename:");
+                !hasApt || outputOf("apt-cache", "show", "etcd-server").contains("Filename:");
         add(
                 "etcd",
                 made || known ? State.OK : State.MISSING,

@@ -1,9 +1,11 @@
 package raft.harness.system;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -46,12 +48,23 @@ public interface Deployment {
      * @param prefix first part of all names; the run's network is called {@code prefix + "net"}
      * @param labels labels to put on everything that the run creates, so that cleanup finds it
      * @param environment extra environment variables for every node
+     * @param hasBuildKit false for Podman, which has only the classic builder
      */
     record Site(
             URI engine,
             String prefix,
             Map<String, String> labels,
-            Map<String, String> environment) {
+            Map<String, String> environment,
+            boolean hasBuildKit) {
+        /** Creates the site of a Docker engine. */
+        public Site(
+                URI engine,
+                String prefix,
+                Map<String, String> labels,
+                Map<String, String> environment) {
+            this(engine, prefix, labels, environment, true);
+        }
+
         public Site {
             labels = Map.copyOf(labels);
             environment = Map.copyOf(environment);
@@ -70,6 +83,23 @@ public interface Deployment {
 
     /** Returns the nodes by name. */
     SortedMap<String, Host> hosts();
+
+    /**
+     * Returns the TCP ports besides {@link Host#port} that this machine must reach on each node.
+     */
+    default Set<Integer> otherPorts() {
+        return Set.of();
+    }
+
+    /**
+     * Is called for each node before {@link #start}, but only if this machine cannot reach the
+     * addresses of containers, as with Docker Desktop.
+     *
+     * @param ports for {@link Host#port} and each of {@link #otherPorts}, the address that leads
+     *     there
+     * @throws IOException if the nodes cannot be tested this way; the message is one sentence
+     */
+    default void published(String node, Map<Integer, InetSocketAddress> ports) throws IOException {}
 
     /**
      * Creates and starts the containers of all nodes. They must not restart automatically.

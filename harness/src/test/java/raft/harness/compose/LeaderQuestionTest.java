@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -82,5 +85,57 @@ final class LeaderQuestionTest {
                     .hasMessageContainingAll("--leader", url, "{address}");
         }
         assertThat(ask(new LeaderQuestion("http://{address}/{host}"), "db1").leads()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '~',
+            textBlock =
+                    """
+                    http://{host}:8008/leader              ~ http://127.0.0.1:48008/leader
+                    http://{host}/leader                   ~ http://127.0.0.1:40080/leader
+                    http://{address}/leader?port=9         ~ http://127.0.0.1:1/leader?port=9
+                    echo srvr | nc -w 1 {host} 2181        ~ echo srvr | nc -w 1 127.0.0.1 42181
+                    redis-cli -h {host} -p 6379 -n 0 role  ~ redis-cli -h 127.0.0.1 -p 46379 -n 0 role
+                    PGPORT=5432 psql --host={host}         ~ PGPORT=45432 psql --host=127.0.0.1
+                    curl {host}:8008 | grep -p 7           ~ curl 127.0.0.1:48008 | grep -p 7
+                    """)
+    void publishedPortsReplaceThoseOfTheQuestion(String question, String asked) {
+        Placeholders text = new Placeholders(question);
+        InetSocketAddress client = nodes.get("db1");
+        Map<Integer, InetSocketAddress> published = new TreeMap<>();
+        text.ports()
+                .forEach(
+                        port ->
+                                published.put(
+                                        port,
+                                        new InetSocketAddress(client.getAddress(), 40_000 + port)));
+
+        assertThat(text.namesItsPorts()).isTrue();
+        assertThat(text.filled(client, published)).isEqualTo(asked);
+        assertThat(text.filled(client, null))
+                .isEqualTo(
+                        question.replace("{host}", "127.0.0.1")
+                                .replace("{address}", "127.0.0.1:1"));
+    }
+
+    @Test
+    void nodesBehindPublishedPortsAreAskedThere() throws Exception {
+        var question = new LeaderQuestion("test {host}:8008 = 127.0.0.1:2");
+        assertThat(question.ports()).containsExactly(8008);
+        for (var node : nodes.entrySet()) {
+            question.published(node.getKey(), Map.of(8008, node.getValue()));
+        }
+        question.awaitLeader(nodes, 10_000);
+        assertThat(ask(question, "db2").role()).isEqualTo("leader");
+        assertThat(ask(question, "db3").role()).isEqualTo("follower");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"redis-cli -h {host} role", "curl {host}:$PORT"})
+    void questionWithoutAPortIsNotSentToThisMachine(String text) throws Exception {
+        var question = new LeaderQuestion(text);
+        assertThatThrownBy(() -> question.published("db1", Map.of()))
+                .hasMessageContaining("--leader must name the port");
     }
 }

@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
 /** Gives tests the Docker engine and the jar of {@link StandInNode}. */
-final class ContainerEngine {
+public final class ContainerEngine {
     private ContainerEngine() {}
 
     /**
      * Returns a connection to the engine. If there is none, the test is skipped with a clear
      * message, or fails if the environment says that containers are required.
      */
-    static Engine require() {
+    public static Engine require() {
         try {
             return Engine.connect();
         } catch (EngineException e) {
@@ -37,7 +37,7 @@ final class ContainerEngine {
     }
 
     /** Builds a jar whose main class is {@link StandInNode}. */
-    static Path standInJar(Path folder) throws IOException {
+    public static Path standInJar(Path folder) throws IOException {
         Manifest manifest = new Manifest();
         Attributes attributes = manifest.getMainAttributes();
         attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");

@@ -530,6 +530,14 @@ final class FaultCatalogueContainersTest {
     // ---- Several kinds of faults at once ----
 
     @Test
+    void memoryLimitIsHealedWhileTheNodeIsPaused() throws Exception {
+        Injected memory = cluster.inject(new FaultAction.MemoryLimit(N1, 32L << 20));
+        Injected pause = cluster.inject(new FaultAction.Pause(N1));
+        assertProven(cluster.heal(memory));
+        assertProven(cluster.heal(pause));
+    }
+
+    @Test
     void faultsOfSeveralFamiliesOverlapOnOneNode() throws Exception {
         List<Link> aroundN1 =
                 List.of(

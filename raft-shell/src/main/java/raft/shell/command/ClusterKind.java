@@ -1,22 +1,38 @@
 package raft.shell.command;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.EngineException;
 
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /** Says whether a test's nodes run in Docker or in the simulation. */
 public enum ClusterKind {
     DOCKER,
     SIM;
 
-    /** Returns whether Docker is running. */
-    public static boolean hasEngine() {
-        try (Engine engine = Engine.connect()) {
-            return !engine.version().isEmpty();
+    /** Returns why the lab cannot use a Docker engine, or null if it can. */
+    public static @Nullable EngineException engineProblem() {
+        try (var _ = Engine.connect()) {
+            return null;
         } catch (EngineException e) {
-            return false;
+            return e;
         }
+    }
+
+    /**
+     * Returns a few words that say why the nodes are simulated.
+     *
+     * @param details first receives the cause and the remedy, unless Docker is simply not running
+     */
+    public static String whySimulated(EngineException problem, Consumer<String> details) {
+        if (problem instanceof EngineException.NotRunning) {
+            return "Docker is not running";
+        }
+        details.accept(String.valueOf(problem.getMessage()));
+        return "Docker cannot be used";
     }
 
     /** Returns the name as it is written on the command line and in results. */

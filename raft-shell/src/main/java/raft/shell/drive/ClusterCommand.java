@@ -26,6 +26,7 @@ import raft.harness.sim.program.ProgramRuns;
 import raft.harness.sim.program.ProgramSettings;
 import raft.harness.sim.program.Programs;
 import raft.harness.sim.travel.Travel;
+import raft.shell.command.ClusterKind;
 import raft.shell.command.DurationOption;
 import raft.shell.command.Home;
 import raft.shell.command.Verb;
@@ -188,10 +189,12 @@ public final class ClusterCommand {
             PlantedBug planted = bug(bug);
             String where = programs.isGiven() ? ProgramTest.KIND : needsSimulation ? "sim" : kind;
             if (where.equals("auto")) {
-                boolean engine = image != null || engineAnswers();
-                where = engine ? "docker" : "sim";
-                if (!engine && !isJson()) {
-                    say("Docker is not running, so the nodes are simulated");
+                EngineException problem = image != null ? null : ClusterKind.engineProblem();
+                where = problem == null ? "docker" : "sim";
+                if (problem != null && !isJson()) {
+                    say(
+                            ClusterKind.whySimulated(problem, this::say)
+                                    + ", so the nodes are simulated");
                 }
             }
             long chosen = seed != null ? seed : new SplittableRandom().nextLong(1, 1_000_000);
@@ -419,14 +422,6 @@ public final class ClusterCommand {
             return PlantedBug.named(id);
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
-        }
-    }
-
-    static boolean engineAnswers() {
-        try (Engine engine = Engine.connect()) {
-            return !engine.version().isEmpty();
-        } catch (EngineException e) {
-            return false;
         }
     }
 

@@ -8,6 +8,7 @@ import picocli.CommandLine.Spec;
 import raft.harness.docker.Doctor;
 import raft.harness.docker.Doctor.Finding;
 import raft.harness.docker.Doctor.State;
+import raft.harness.docker.engine.DockerSettings;
 import raft.harness.docker.engine.ProjectFolder;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
@@ -66,7 +67,15 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         findings.add(Doctor.writableDisk("disk-runs", Home.histories().normalize()));
         findings.add(Doctor.writableDisk("disk-cache", ProjectFolder.cache()));
-        findings.addAll(Doctor.examine(nodeJar));
+        PrintWriter err = spec.commandLine().getErr();
+        findings.addAll(
+                Doctor.examine(
+                        DockerSettings.ofUser(),
+                        nodeJar,
+                        line -> {
+                            err.println(line);
+                            err.flush();
+                        }));
         findings.add(browser(System.getenv().getOrDefault("PATH", "")));
         boolean fit = isFit(findings);
         PrintWriter out = spec.commandLine().getOut();

@@ -7,14 +7,26 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
+import raft.harness.files.UserText;
 import raft.harness.sim.SimOptions;
+import raft.harness.workload.Workloads;
+import raft.shell.live.UsageException;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Options of Maelstrom's test command, so that its command lines work unchanged. */
 final class MaelstromOptions {
+    private static final double INTERVAL_SECONDS_MIN = 0.05;
+
     /** Arguments for the program. */
     @Parameters(arity = "0..*", hidden = true, paramLabel = "TEXT")
     List<String> arguments = new ArrayList<>();
@@ -22,31 +34,114 @@ final class MaelstromOptions {
     @Option(names = "--node-count", hidden = true)
     @Nullable Integer nodeCount;
 
+    @Option(
+            names = {"-n", "--node"},
+            hidden = true)
+    List<String> givenNames = new ArrayList<>();
+
+    @Option(names = "--nodes-file", hidden = true)
+    @Nullable Path namesFile;
+
     @Option(names = "--nemesis", hidden = true)
     @Nullable String nemesis;
 
-    /** Delay of each message between nodes, in milliseconds. Ignored in virtual time. */
+    /** Seconds from the start of a fault to its end, and from there to the next fault. */
+    @Option(names = "--nemesis-interval", hidden = true)
+    @Nullable Double nemesisInterval;
+
+    /** Mean delay of the messages between nodes, in milliseconds. */
     @Option(names = "--latency", hidden = true)
     int latencyMillis;
 
-    /** Ignored: the fault plan decides when faults happen. */
-    @Option(names = "--nemesis-interval", hidden = true)
-    @Nullable String nemesisInterval;
+    @Option(names = "--latency-dist", hidden = true)
+    @Nullable Distribution distribution;
 
-    /** Ignored: logs and messages are always saved in the run's folder. */
+    @Option(names = "--key-count", hidden = true)
+    @Nullable Integer keyCount;
+
+    @Option(names = "--max-writes-per-key", hidden = true)
+    @Nullable Integer writesPerKey;
+
+    @Option(names = "--availability", hidden = true, converter = Share.class)
+    @Nullable Double availability;
+
+    /** Ignored: the lab always saves logs and messages, and uses neither SSH nor a database. */
     @Option(
-            names = {"--log-stderr", "--log-net-send", "--log-net-recv"},
+            names = {
+                "--log-stderr",
+                "--log-net-send",
+                "--log-net-recv",
+                "--logging-json",
+                "--no-ssh",
+                "--strict-host-key-checking",
+                "--leave-db-running"
+            },
             hidden = true)
-    boolean logs;
+    boolean[] ignoredFlags = {};
+
+    /** Ignored, as Maelstrom does for lin-kv and echo. */
+    @Option(
+            names = {
+                "--consistency-models",
+                "--max-txn-length",
+                "--topology",
+                "--username",
+                "--password",
+                "--ssh-private-key"
+            },
+            hidden = true)
+    List<String> ignoredValues = new ArrayList<>();
+
+    /** Names of the nodes, if the user chose them. */
+    private List<String> names = List.of();
+
+    enum Distribution {
+        CONSTANT,
+        UNIFORM,
+        EXPONENTIAL;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     /** Returns whether any of these options was given; they need {@code --bin}. */
     boolean isGiven() {
         return !arguments.isEmpty()
-                || nodeCount != null
-                || nemesis != null
+                || !names.isEmpty()
                 || latencyMillis != 0
-                || nemesisInterval != null
-                || logs;
+                || ignoredFlags.length + ignoredValues.size() > 0
+                || Stream.of(
+                                nodeCount,
+                                nemesis,
+                                nemesisInterval,
+                                distribution,
+                                keyCount,
+                                writesPerKey,
+                                availability)
+                        .anyMatch(Objects::nonNull);
+    }
+
+    /** Returns what is wrong with the options, or "". */
+    String problem() {
+        if (latencyMillis < 0) {
+            return "--latency must not be negative";
+        }
+        if (nemesisInterval != null && !(nemesisInterval >= INTERVAL_SECONDS_MIN)) {
+            return "--nemesis-interval must be at least " + INTERVAL_SECONDS_MIN + " (seconds)";
+        }
+        for (String name : names) {
+            if (!name.matches("\\w[\\w.-]*")
+                    || name.matches("c\\d+|lab")
+                    || Collections.frequency(names, name) > 1) {
+                return "'"
+                        + name
+                        + "' cannot name a node; give each node its own name of letters and digits,"
+                        + " but not lab or a client's (c1, c2, …)";
+            }
+        }
+        return "";
     }
 
     /** Returns this lab's name for a workload. */
@@ -54,36 +149,125 @@ final class MaelstromOptions {
         return name.equals("lin-kv") ? "register" : name;
     }
 
+    /** Adds the options about keys to a workload. */
+    String withKeys(String workload) {
+        if (workload.startsWith(Workloads.ECHO)) {
+            return workload;
+        }
+        String more =
+                (keyCount == null ? "" : ",keys=" + keyCount)
+                        + (writesPerKey == null ? "" : ",writes=" + writesPerKey);
+        return workload + (workload.contains(":") ? more : more.replaceFirst(",", ":"));
+    }
+
+    /**
+     * Combines all options about the nodes, and returns their number.
+     *
+     * @param given the value of {@code --nodes}
+     */
+    int settleNodes(Nodes given) {
+        if (nodeCount != null) {
+            return nodeCount;
+        }
+        List<String> all = new ArrayList<>(given.names());
+        if (namesFile != null) {
+            try {
+                UserText.read(namesFile)
+                        .lines()
+                        .map(String::strip)
+                        .filter(name -> !name.isEmpty())
+                        .forEach(all::add);
+            } catch (IOException e) {
+                throw new UsageException(
+                        "cannot read "
+                                + namesFile
+                                + "; --nodes-file takes a file with one name per line");
+            }
+        }
+        all.addAll(givenNames);
+        names = all.equals(numbered(1, all.size())) ? List.of() : all;
+        return all.isEmpty() && namesFile == null ? given.count() : all.size();
+    }
+
     /**
      * Returns the names of the nodes. With {@code --node-count}, they start at n0, as in Maelstrom.
      */
     List<String> nodes(int count) {
-        int first = nodeCount == null ? 1 : 0;
+        return names.isEmpty() ? numbered(nodeCount == null ? 1 : 0, count) : names;
+    }
+
+    private static List<String> numbered(int first, int count) {
         return IntStream.range(first, first + count).mapToObj(i -> "n" + i).toList();
     }
 
     SimOptions.Network network() {
-        long nanos = latencyMillis * 1_000_000L;
-        return new SimOptions.Network(nanos, nanos, 0, nanos, 0, 0);
+        long mean = latencyMillis * 1_000_000L;
+        return switch (Objects.requireNonNullElse(distribution, Distribution.CONSTANT)) {
+            case CONSTANT -> new SimOptions.Network(mean, mean, 0, mean, 0, 0);
+            case UNIFORM -> new SimOptions.Network(0, 2 * mean, 0, 2 * mean, 0, 0);
+            case EXPONENTIAL -> new SimOptions.Network(0, 0, 0, 0, 0, 0, mean);
+        };
     }
 
-    /** Reads a number of nodes, or a list of node names such as n1,n2,n3. */
-    static final class NodeCount implements ITypeConverter<Integer> {
+    /** Returns how long Maelstrom's clients would wait because of the latency. */
+    Duration timeout() {
+        return Duration.ofMillis(10L * latencyMillis);
+    }
+
+    @Nullable Long intervalMillis() {
+        return nemesisInterval == null ? null : Math.round(Math.min(nemesisInterval, 1e6) * 1000);
+    }
+
+    /** Returns these options for the command that repeats a run. The keys are in its workload. */
+    List<String> words(int nodes) {
+        List<String> words = new ArrayList<>();
+        ComposeOptions.add(
+                words,
+                nodeCount == null ? "--nodes" : "--node-count",
+                names.isEmpty() ? nodes : String.join(",", names));
+        ComposeOptions.add(words, "--latency", latencyMillis == 0 ? null : latencyMillis);
+        ComposeOptions.add(words, "--latency-dist", distribution);
+        ComposeOptions.add(words, "--nemesis-interval", nemesisInterval);
+        ComposeOptions.add(words, "--availability", availability);
+        return words;
+    }
+
+    /** A number of nodes, or their names. */
+    record Nodes(int count, List<String> names) {
+        /** Reads a number, or names such as n1,n2,n3. */
+        static final class Reader implements ITypeConverter<Nodes> {
+            @Override
+            public Nodes convert(String text) {
+                if (text.matches("\\p{Alpha}.*,.*|n\\d+")) {
+                    List<String> names = List.of(text.split(",\\s*"));
+                    return new Nodes(names.size(), names);
+                }
+                try {
+                    return new Nodes(Integer.parseInt(text), List.of());
+                } catch (NumberFormatException e) {
+                    throw new TypeConversionException("'" + text + "' is not a number of nodes");
+                }
+            }
+        }
+    }
+
+    /** Reads "total" or a number from 0 to 1. */
+    static final class Share implements ITypeConverter<Double> {
         @Override
-        public Integer convert(String text) {
-            String[] names = text.split(",", -1);
-            boolean usual = true;
-            for (int i = 0; i < names.length; i++) {
-                usual &= names[i].equals("n" + (i + 1));
-            }
-            if (usual) {
-                return names.length;
-            }
+        public Double convert(String text) {
             try {
-                return Integer.valueOf(text);
+                double share = text.equals("total") ? 1 : Double.parseDouble(text);
+                if (share >= 0 && share <= 1) {
+                    return share;
+                }
             } catch (NumberFormatException e) {
-                throw new TypeConversionException("'" + text + "' is not a number of nodes");
+                // Reported below, like a number that is out of range.
             }
+            throw new TypeConversionException(
+                    "'"
+                            + text
+                            + "' is not a share of the requests; write total, or a number from 0 to"
+                            + " 1");
         }
     }
 

@@ -8,6 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import raft.harness.docker.engine.EngineException;
 import raft.harness.faults.FaultChoice;
 import raft.harness.judge.Outcome;
 import raft.harness.nightly.Cell;
@@ -382,14 +383,16 @@ public final class NightlyCommand implements Callable<Integer> {
 
     private List<ClusterKind> kinds() {
         if (!clusters.isEmpty()) {
-            require(
-                    !clusters.contains(ClusterKind.DOCKER)
-                            || !shards.isLocal()
-                            || ClusterKind.hasEngine(),
-                    "no Docker engine answers; run docker/engine up, or use --cluster sim");
+            EngineException problem =
+                    clusters.contains(ClusterKind.DOCKER) && shards.isLocal()
+                            ? ClusterKind.engineProblem()
+                            : null;
+            if (problem != null) {
+                throw histories.usage(problem.getMessage() + ", or use --cluster sim");
+            }
             return clusters;
         }
-        return ClusterKind.hasEngine()
+        return ClusterKind.engineProblem() == null
                 ? List.of(ClusterKind.SIM, ClusterKind.DOCKER)
                 : List.of(ClusterKind.SIM);
     }

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -70,6 +71,9 @@ public final class ProgramTest {
         }
         if (chapter != null && (chapter < 1 || chapter > Chapter.values().length)) {
             return "--chapter must be between 1 and " + Chapter.values().length;
+        }
+        if (!maelstrom.problem().isEmpty()) {
+            return maelstrom.problem();
         }
         options.find(maelstrom.arguments);
         options.workload(workload);
@@ -124,25 +128,30 @@ public final class ProgramTest {
 
     /** Returns the names of the nodes. */
     List<String> nodes(int count) {
-        // Take the names from the saved fault plan, because they may start at n0 instead of n1.
-        return saved == null || saved.plan().faults().isEmpty()
-                ? maelstrom.nodes(count)
-                : saved.plan().faults().getFirst().order().stream().sorted().toList();
+        return saved == null ? maelstrom.nodes(count) : Scenario.members(saved.options());
     }
 
     /**
      * Returns the default faults. They include kills only if the program saves its state on disk.
      */
     String usualFaults() {
+        if (maelstrom.availability != null) {
+            return "none"; // As in Maelstrom. Faults that nobody asked for would break the promise.
+        }
         return options.abilities().disk() ? "partition,kill,pause" : "partition,pause";
     }
 
     /** Returns the timeout of clients. Call {@link #contact} first. */
     Duration timeout(@Nullable Duration given) {
-        if (options.abilities().steps()) {
-            return given != null ? given : Duration.ofNanos(ProgramRuns.TIMEOUT_NANOS);
-        }
-        return given == null || given.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : given;
+        Duration least = options.abilities().steps() ? Duration.ZERO : TIMEOUT_MIN;
+        Duration wanted =
+                given != null
+                        ? given
+                        : Collections.max(
+                                List.of(
+                                        Duration.ofNanos(ProgramRuns.TIMEOUT_NANOS),
+                                        maelstrom.timeout()));
+        return Collections.max(List.of(least, wanted));
     }
 
     /** Asks the program for its abilities and returns a line that describes the cluster. */
@@ -192,8 +201,10 @@ public final class ProgramTest {
         if (repeated != null) {
             return chapter == null ? repeated.options() : repeated.options().withChapter(chapter);
         }
-        SimOptions usual = SimOptions.defaults(seed, nodes);
-        return options.abilities().steps() ? usual : usual.withNetwork(maelstrom.network());
+        SimOptions usual = SimOptions.defaults(seed, nodes).withNames(maelstrom.nodes(nodes));
+        return options.abilities().steps() && maelstrom.latencyMillis == 0
+                ? usual
+                : usual.withNetwork(maelstrom.network());
     }
 
     /**
@@ -204,8 +215,15 @@ public final class ProgramTest {
     List<String> again(Path file) {
         String scenario = ShellWords.quoted(file.toString());
         String again =
-                ShellWords.lab("test") + options.words() + " --replay " + scenario + arguments();
-        return options.abilities().steps()
+                ShellWords.lab("test")
+                        + options.words()
+                        + " --replay "
+                        + scenario
+                        + (maelstrom.availability == null
+                                ? ""
+                                : " --availability " + maelstrom.availability)
+                        + arguments();
+        return options.abilities().steps() && maelstrom.availability == null
                 ? List.of(
                         "Repeat it, even after changing the program: " + again,
                         "Make it smaller: "
@@ -245,9 +263,7 @@ public final class ProgramTest {
     List<String> words(int nodes) {
         List<String> words = new ArrayList<>();
         ComposeOptions.add(words, "--bin", options.given());
-        ComposeOptions.add(words, maelstrom.nodeCount == null ? "--nodes" : "--node-count", nodes);
-        ComposeOptions.add(
-                words, "--latency", maelstrom.latencyMillis == 0 ? null : maelstrom.latencyMillis);
+        words.addAll(maelstrom.words(nodes));
         ComposeOptions.add(words, "--chapter", chapter);
         ComposeOptions.add(words, "--replay", replay);
         return words;

@@ -15,6 +15,7 @@ import raft.checker.Budget;
 import raft.harness.cluster.Cluster;
 import raft.harness.docker.DockerCluster;
 import raft.harness.docker.engine.DockerOptions;
+import raft.harness.docker.engine.EngineException;
 import raft.harness.docker.engine.RunAuthority;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
@@ -134,8 +135,10 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             names = "--nodes",
             defaultValue = "5",
             paramLabel = "N",
-            converter = MaelstromOptions.NodeCount.class,
+            converter = MaelstromOptions.Nodes.Reader.class,
             description = "cluster size, 1 to 9 (default: 5)")
+    MaelstromOptions.Nodes givenNodes = new MaelstromOptions.Nodes(5, List.of());
+
     int nodes;
 
     @Option(
@@ -226,6 +229,14 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     @Nullable Long seed;
 
     @Option(
+            names = "--test-count",
+            defaultValue = "1",
+            paramLabel = "N",
+            description =
+                    "run up to N tests with consecutive seeds, until one is not valid (default: 1)")
+    int testCount = 1;
+
+    @Option(
             names = "--check-timeout",
             defaultValue = "60s",
             paramLabel = "DURATION",
@@ -257,6 +268,11 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
     /** The run to repeat, or null. */
     private @Nullable Scenario scenario;
 
+    private boolean isLastTest;
+
+    /** The start of containers, which includes pulls of any length. */
+    private final Interruptible starting = new Interruptible();
+
     private final CountDownLatch finished = new CountDownLatch(1);
     private volatile int status = ExitStatus.FAILURE;
 
@@ -285,13 +301,10 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         Session shell = session;
         if (shell != null) {
             // Inside the shell, Ctrl-C ends the run and not the shell.
-            shell.onInterrupt(() -> stop.set(true));
+            shell.onInterrupt(this::requestStop);
         }
         try {
-            Results results = run(members, chosenSeed, err);
-            if (against != null && !stop.get()) {
-                compare(results, against, members, chosenSeed, err);
-            }
+            runAll(members, chosenSeed, err);
         } catch (IOException e) {
             err.println("raft: " + e.getMessage());
             status = ExitStatus.FAILURE;
@@ -305,24 +318,56 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         return status;
     }
 
+    /** Runs the tests of {@code --test-count}, until one is not valid. */
+    private void runAll(List<String> members, long firstSeed, PrintWriter err)
+            throws IOException, InterruptedException {
+        for (int done = 0; done < testCount; done++) {
+            if (testCount > 1) {
+                say(err, (done == 0 ? "" : "\n") + "test " + (done + 1) + " of " + testCount);
+            }
+            // A scenario has its own seed.
+            long chosenSeed = scenario == null ? firstSeed + done : firstSeed;
+            isLastTest = done + 1 == testCount;
+            status = ExitStatus.FAILURE;
+            Results results = run(members, chosenSeed, err);
+            if (against != null && !stop.get()) {
+                compare(results, against, members, chosenSeed, err);
+            }
+            if (status != ExitStatus.VALID) {
+                return;
+            }
+            if (stop.get() && !isLastTest) {
+                throw new IOException(
+                        "interrupted after " + (done + 1) + " of " + testCount + " tests");
+            }
+        }
+    }
+
     /** Repeats a run with another system or image, and prints both results in one table. */
     private void compare(
             Results first, String other, List<String> members, long chosenSeed, PrintWriter err)
             throws IOException, InterruptedException {
         String name = image == null ? system : image;
-        if (image == null) {
-            system = other;
-        } else {
-            image = other;
-        }
+        Path givenPlan = plan;
+        choose(other);
         plan = Path.of(first.run()).resolve("plan.json");
         Results second = run(members, chosenSeed, err);
+        choose(name);
+        plan = givenPlan;
         status = ExitStatus.of(Comparison.worse(first, second).verdict());
         if (output == OutputForm.TEXT) {
             PrintWriter out = spec.commandLine().getOut();
             out.println();
             Comparison.lines(name, first, other, second).forEach(out::println);
             out.flush();
+        }
+    }
+
+    private void choose(String systemOrImage) {
+        if (image == null) {
+            system = systemOrImage;
+        } else {
+            image = systemOrImage;
         }
     }
 
@@ -417,8 +462,13 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         }
     }
 
-    private void stopAndWait() {
+    private void requestStop() {
         stop.set(true);
+        starting.interrupt();
+    }
+
+    private void stopAndWait() {
+        requestStop();
         try {
             boolean saved = finished.await(30, TimeUnit.SECONDS);
             if (!saved) {
@@ -442,15 +492,13 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
         ClusterKind chosen = cluster;
         String reason = "";
         if (chosen == null) {
-            boolean engine =
-                    image != null
-                            || tls
-                            || diskBytes != null
-                            || !isOurs()
-                            || containers.isGiven()
-                            || ClusterKind.hasEngine();
-            chosen = engine ? ClusterKind.DOCKER : ClusterKind.SIM;
-            reason = engine ? "" : " (Docker is not running)";
+            boolean needsEngine =
+                    image != null || tls || diskBytes != null || !isOurs() || containers.isGiven();
+            EngineException problem = needsEngine ? null : ClusterKind.engineProblem();
+            chosen = problem == null ? ClusterKind.DOCKER : ClusterKind.SIM;
+            if (problem != null) {
+                reason = " (" + ClusterKind.whySimulated(problem, line -> say(err, line)) + ")";
+            }
         }
         say(
                 err,
@@ -554,7 +602,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
             Path folder,
             Consumer<String> progress)
             throws TestRun.ClusterException {
-        try {
+        try (var _ = starting.enter()) {
             SystemUnderTest other = otherSystem();
             if (other != null) {
                 if (compose.isGiven()) {
@@ -604,17 +652,16 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
 
     /** Fills in defaults, and maps Maelstrom's options to ours. */
     void settle() {
-        if (programs.maelstrom.nodeCount != null) {
-            nodes = programs.maelstrom.nodeCount;
-        }
+        nodes = programs.maelstrom.settleNodes(givenNodes);
         if (programs.isGiven() && rate == 0) {
             rate = RATE_MIN; // In Maelstrom, 0 means a cluster without clients.
         }
         readCompose();
         concurrency = clients.of(nodes);
-        workload = MaelstromOptions.workload(workload);
+        workload = programs.maelstrom.withKeys(MaelstromOptions.workload(workload));
         if (programs.maelstrom.nemesis != null) {
-            givenFaults = programs.maelstrom.nemesis;
+            givenFaults =
+                    programs.maelstrom.nemesis.isBlank() ? "none" : programs.maelstrom.nemesis;
         }
         if (givenFaults != null) {
             faults = givenFaults;
@@ -755,6 +802,7 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                 !tls || (isOurs() && image == null && !simulated),
                 "--tls needs our own node in containers, so you cannot use it with --system,"
                         + " --compose, --image or --cluster sim");
+        require(testCount >= 1, "--test-count must be at least 1, got " + testCount);
         require(!operationTimeout.isZero(), "--timeout must be more than 0");
         require(!checkTime.isZero(), "--check-timeout must be more than 0");
         require(
@@ -849,7 +897,8 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                         "--rate",
                         "--concurrency",
                         "--timeout",
-                        "--seed"));
+                        "--seed",
+                        "--test-count"));
         groups.put("Result", List.of("--check-timeout", "--store", "--output"));
         return groups;
     }
@@ -930,7 +979,9 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                 List.of(
                         "raft lab " + Home.VERSION,
                         "java " + Runtime.version(),
-                        System.getProperty("os.name") + " " + System.getProperty("os.version")));
+                        System.getProperty("os.name") + " " + System.getProperty("os.version")),
+                programs.maelstrom.intervalMillis(),
+                programs.maelstrom.availability);
     }
 
     private String repeat(String kind, long chosenSeed) {
@@ -1019,7 +1070,9 @@ public final class TestCommand implements Callable<Integer>, InSession, HelpText
                                 + ShortPath.argument(Path.of(results.run())));
             }
             String more =
-                    status == ExitStatus.VALID ? programs.searchMore(workload, nodes, results) : "";
+                    status == ExitStatus.VALID && isLastTest
+                            ? programs.searchMore(workload, nodes, results)
+                            : "";
             if (!more.isEmpty()) {
                 out.println(more);
             }

@@ -57,17 +57,19 @@ public final class AcceptProbe {
     }
 
     /**
-     * Returns a command that connects on file descriptor 3, then waits at most {@link #WAIT_MICROS}
-     * for the accept queue to become empty or shorter. In /proc/net/tcp, the kernel lists listening
-     * sockets (state 0A) first, and shows the length of their queues in the column rx_queue. The
-     * command starts no other program, so it is fast on a busy machine.
+     * Returns a command that connects and hangs up, because an idle connection blocks a server with
+     * one thread. The connection stays in the queue until it is accepted. The command then waits at
+     * most {@link #WAIT_MICROS} for the accept queue to become empty or shorter. In /proc/net/tcp,
+     * the kernel lists listening sockets (state 0A) first, and shows the length of their queues in
+     * the column rx_queue. The command starts no other program, so it is fast on a busy machine: to
+     * sleep, it reads from a UDP socket that gets nothing.
      */
     private static String command(Pod pod) {
         return """
         accepted=
         before=0
         end=$((${EPOCHREALTIME/./} + WAIT_MICROS))
-        {
+        true 3<>/dev/tcp/ADDRESS && {
           while [ -z "$accepted" ] && ((${EPOCHREALTIME/./} < end)); do
             waiting=0
             for table in /proc/net/tcp /proc/net/tcp6; do
@@ -83,7 +85,7 @@ public final class AcceptProbe {
             before=$waiting
             [ "$accepted" ] || read -r -t 0.025 -n 1 -u 3 _
           done
-        } 3<>/dev/tcp/ADDRESS
+        } 3<>/dev/udp/127.0.0.1/9
         [ "$accepted" ]
         """
                 .replace("WAIT_MICROS", Integer.toString(WAIT_MICROS))

@@ -45,6 +45,12 @@ public final class Cleaner {
     /** Never deleted: the lock file, and the downloaded Java and Maven, which may be in use. */
     private static final Set<String> KEPT = Set.of("lock", "jdk", "maven");
 
+    /**
+     * Name of an image that Compose built for one run. Labels alone are not enough, because a
+     * user's {@code docker commit} copies them.
+     */
+    private static final Pattern BUILT_FOR_RUN = Pattern.compile("(.*/)?raftlab[a-z0-9]+[-_].*");
+
     private static final int DELETE_TRIES = 50;
     private static final long DELETE_PAUSE_MILLIS = 200;
 
@@ -120,6 +126,21 @@ public final class Cleaner {
                 removals.forEach(removal -> said.add(removal.join()));
             }
         }
+
+        docker.listImagesCmd().withLabelFilter(Owner.RUN).exec().stream()
+                .filter(
+                        image ->
+                                ours.test(image.getLabels())
+                                        && BUILT_FOR_RUN.matcher(nameOf(image)).matches())
+                .map(
+                        image ->
+                                removed(
+                                        "image " + nameOf(image),
+                                        () ->
+                                                docker.removeImageCmd(image.getId())
+                                                        .withForce(true)
+                                                        .exec()))
+                .forEach(said::add);
         docker.listNetworksCmd().withFilter("label", label).exec().stream()
                 .filter(network -> ours.test(network.getLabels()))
                 .map(
@@ -158,20 +179,26 @@ public final class Cleaner {
 
     /** Removes the images that the lab has built; the next run builds them again. */
     public static List<String> removeImages(Engine engine) {
-        List<String> said = new ArrayList<>();
-        DockerClient docker = engine.commands();
-        // Remove newer images first: an image cannot be removed while others are based on it.
-        List<Image> images = new ArrayList<>(docker.listImagesCmd().exec());
-        images.sort(Comparator.comparing(Image::getCreated).reversed());
-        for (Image image : images) {
-            String[] tags = image.getRepoTags();
-            for (String tag : tags == null ? new String[0] : tags) {
-                if (tag.startsWith("raftlab/")) {
-                    said.add(removed("image " + tag, () -> docker.removeImageCmd(tag).exec()));
-                }
-            }
-        }
-        return said;
+        return ownImages(engine).stream()
+                .map(
+                        tag ->
+                                removed(
+                                        "image " + tag,
+                                        () -> engine.commands().removeImageCmd(tag).exec()))
+                .toList();
+    }
+
+    /**
+     * Returns the tags of the lab's images, newest first: an image cannot be removed while others
+     * are based on it.
+     */
+    public static List<String> ownImages(Engine engine) {
+        return engine.commands().listImagesCmd().exec().stream()
+                .sorted(Comparator.comparing(Image::getCreated).reversed())
+                .flatMap(image -> Stream.ofNullable(image.getRepoTags()).flatMap(Stream::of))
+                // Podman puts a registry in front of every name.
+                .filter(tag -> tag.matches("(docker\\.io/|localhost/)?raftlab/.*"))
+                .toList();
     }
 
     /**
@@ -262,6 +289,11 @@ public final class Cleaner {
 
     private static boolean isNet(Container container) {
         return container.getLabels().containsKey(RunningCluster.NODE);
+    }
+
+    private static String nameOf(Image image) {
+        String[] tags = image.getRepoTags();
+        return tags == null || tags.length == 0 ? image.getId() : tags[0];
     }
 
     private static String nameOf(Container container) {

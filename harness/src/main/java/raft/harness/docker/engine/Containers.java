@@ -2,7 +2,6 @@ package raft.harness.docker.engine;
 
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.CreateVolumeCmd;
-import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.AccessMode;
@@ -27,11 +26,7 @@ import raft.harness.system.Placement;
 import raft.harness.system.Start;
 
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,6 +41,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Creates and removes everything that one run has in the Docker engine: its network, its pods and
@@ -113,6 +109,7 @@ public final class Containers implements AutoCloseable {
                     Thread.ofPlatform().name("containers-", 0).daemon(true).factory());
     private final SortedMap<String, String> addresses = new TreeMap<>();
     private final SortedMap<String, String> addresses6 = new TreeMap<>();
+    private final SortedMap<String, Route> routes = new TreeMap<>();
     private final SortedMap<String, Pod> pods = new TreeMap<>();
 
     public Containers(Engine engine, DockerOptions options, Images.Ready images, Path runFolder) {
@@ -140,12 +137,22 @@ public final class Containers implements AutoCloseable {
             }
         }
         Map<String, PodShell> shells = onEach(this::startNet);
+        routes.putAll(onEach(node -> route(node, Objects.requireNonNull(shells.get(node)))));
         Deployment deployment = options.deployment();
         if (deployment != null) {
             try {
+                for (Map.Entry<String, Route> entry : routes.entrySet()) {
+                    if (!entry.getValue().isDirect()) {
+                        deployment.published(entry.getKey(), entry.getValue().ports());
+                    }
+                }
                 deployment.start(
                         new Deployment.Site(
-                                engine.host(), name(""), labels, options.environment()));
+                                engine.host(),
+                                name(""),
+                                labels,
+                                options.environment(),
+                                !engine.isPodman()));
             } catch (IOException e) {
                 throw new EngineException(String.valueOf(e.getMessage()), e);
             }
@@ -297,6 +304,7 @@ public final class Containers implements AutoCloseable {
             log.follow();
             int client = deployment == null ? Placement.CLIENT_PORT : host(deployment, node).port();
             int status = deployment == null ? Placement.STATUS_PORT : client;
+            Route route = Objects.requireNonNull(routes.get(node));
             return new Pod(
                     node,
                     net,
@@ -306,8 +314,8 @@ public final class Containers implements AutoCloseable {
                     addresses6.getOrDefault(node, ""),
                     client,
                     isControlled(),
-                    reachable(node, net, client),
-                    reachable(node, net, status),
+                    route.to(client),
+                    route.to(status),
                     shell,
                     log);
         } catch (IOException e) {
@@ -321,7 +329,7 @@ public final class Containers implements AutoCloseable {
      */
     private void putIdentity(String node, RunAuthority authority, PodShell shell)
             throws IOException {
-        String published = InetAddress.getByName(publishedHost()).getHostAddress();
+        String published = Route.publishingHost(engine).getHostAddress();
         RunAuthority.Identity own = authority.issueToNode(node, List.of(address(node), published));
         shell.check(
                 "mkdir -p "
@@ -386,12 +394,7 @@ public final class Containers implements AutoCloseable {
     private void createNet(String node, String net, String volume, String control) {
         Deployment deployment = options.deployment();
         Deployment.Host wanted = deployment == null ? OUR_HOST : host(deployment, node);
-        List<ExposedPort> ports =
-                deployment == null
-                        ? List.of(
-                                ExposedPort.tcp(Placement.CLIENT_PORT),
-                                ExposedPort.tcp(Placement.STATUS_PORT))
-                        : List.of(ExposedPort.tcp(wanted.port()));
+        List<ExposedPort> ports = ports(node).stream().map(ExposedPort::tcp).toList();
         Map<String, String> withNode = new LinkedHashMap<>(labels);
         withNode.put(RunningCluster.NODE, node);
         HostConfig host =
@@ -504,45 +507,23 @@ public final class Containers implements AutoCloseable {
         return address;
     }
 
-    /**
-     * Returns the pod's own address if this machine can reach it, otherwise the published port. The
-     * pod's address is better, because Docker's proxy accepts connections to a published port even
-     * if the node is dead. The client then sees a lost connection instead of a refused one, and
-     * cannot tell that its request had no effect.
-     */
-    private InetSocketAddress reachable(String node, String net, int port)
-            throws UnknownHostException {
-        InetSocketAddress direct =
-                new InetSocketAddress(InetAddress.getByName(address(node)), port);
-        if (answersDirectly(direct)) {
-            return direct;
+    /** Returns the ports of a node that the lab connects to. */
+    private List<Integer> ports(String node) {
+        Deployment deployment = options.deployment();
+        if (deployment == null) {
+            return List.of(Placement.CLIENT_PORT, Placement.STATUS_PORT);
         }
-        InspectContainerResponse seen = engine.commands().inspectContainerCmd(net).exec();
-        Ports.Binding[] bindings =
-                seen.getNetworkSettings().getPorts().getBindings().get(ExposedPort.tcp(port));
-        if (bindings == null || bindings.length == 0) {
-            throw new IllegalStateException("the engine published no port for " + net);
-        }
-        return new InetSocketAddress(
-                InetAddress.getByName(publishedHost()),
-                Integer.parseInt(bindings[0].getHostPortSpec()));
+        return Stream.concat(
+                        Stream.of(host(deployment, node).port()), deployment.otherPorts().stream())
+                .distinct()
+                .toList();
     }
 
-    /** Returns the host on which the engine publishes ports. */
-    private String publishedHost() {
-        String host = engine.host().getHost();
-        return host == null || host.isEmpty() ? "127.0.0.1" : host;
-    }
-
-    /** Whether the address can be reached directly. A refused connection counts as reached. */
-    private static boolean answersDirectly(InetSocketAddress address) {
-        try (Socket socket = new Socket()) {
-            socket.connect(address, CONNECT_MILLIS);
-            return true;
-        } catch (ConnectException e) {
-            return String.valueOf(e.getMessage()).contains("refused");
+    private Route route(String node, PodShell shell) {
+        try {
+            return Route.find(engine, name(net(node)), shell, address(node), ports(node));
         } catch (IOException e) {
-            return false;
+            throw new java.io.UncheckedIOException(e);
         }
     }
 

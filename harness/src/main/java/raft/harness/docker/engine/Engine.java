@@ -1,7 +1,11 @@
 package raft.harness.docker.engine;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.async.ResultCallback;
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.model.Statistics;
 import com.github.dockerjava.api.model.Version;
+import com.github.dockerjava.api.model.VersionComponent;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
@@ -9,12 +13,18 @@ import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.os.OperatingSystem;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeoutException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A connection to a Docker engine.
@@ -24,8 +34,7 @@ import java.util.concurrent.TimeoutException;
  * this class first asks the engine for its range, with an unversioned request to {@code /version}.
  * Then it uses the API version in that range that is nearest to {@link ApiVersion#PREFERRED}.
  *
- * <p>This class connects to the engine that DOCKER_HOST or the current Docker context names,
- * otherwise to the local socket. It is thread-safe.
+ * <p>{@link DockerSettings} says where the engine is. This class is thread-safe.
  */
 public final class Engine implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -33,22 +42,20 @@ public final class Engine implements AutoCloseable {
     /** Longest wait for an answer. Streams use their own client, which has no such limit. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
 
+    private static final long STATISTICS_SECONDS = 10;
     private static final int CONNECTIONS_MAX = 200;
 
     private final DockerClient commands;
     private final DockerClient streams;
+    private final DockerSettings settings;
     private final URI host;
-    private final String version;
+    private final Version version;
     private final ApiVersion apiVersion;
 
-    private Engine(
-            DockerClient commands,
-            DockerClient streams,
-            URI host,
-            String version,
-            ApiVersion apiVersion) {
-        this.commands = commands;
-        this.streams = streams;
+    private Engine(DockerSettings settings, URI host, Version version, ApiVersion apiVersion) {
+        this.commands = client(host, apiVersion, ANSWER_TIMEOUT);
+        this.streams = client(host, apiVersion, null);
+        this.settings = settings;
         this.host = host;
         this.version = version;
         this.apiVersion = apiVersion;
@@ -60,28 +67,22 @@ public final class Engine implements AutoCloseable {
      * @throws EngineException if no engine answers, this user may not access it, or it is too old
      */
     public static Engine connect() throws EngineException {
-        return connect(System.getenv("DOCKER_HOST"));
+        return connect(DockerSettings.ofUser());
     }
 
-    static Engine connect(@Nullable String dockerHost) throws EngineException {
-        DockerClientConfig unversioned = config(dockerHost, null);
-        Version answer = askVersion(unversioned);
+    public static Engine connect(DockerSettings settings) throws EngineException {
+        EngineAddress address = settings.address();
+        Version answer = askVersion(address);
         ApiVersion agreed =
                 agree(answer.getVersion(), answer.getApiVersion(), answer.getMinAPIVersion());
-        DockerClientConfig versioned = config(dockerHost, agreed.toString());
-        return new Engine(
-                client(versioned, ANSWER_TIMEOUT),
-                client(versioned, null),
-                versioned.getDockerHost(),
-                answer.getVersion(),
-                agreed);
+        return new Engine(settings, address.uri(), answer, agreed);
     }
 
-    private static Version askVersion(DockerClientConfig config) throws EngineException {
-        try (DockerClient client = client(config, Duration.ofSeconds(10))) {
+    private static Version askVersion(EngineAddress address) throws EngineException {
+        try (DockerClient client = client(address.uri(), null, Duration.ofSeconds(10))) {
             return client.versionCmd().exec();
         } catch (RuntimeException | IOException e) {
-            throw new EngineException(whyNoAnswer(config.getDockerHost(), e), e);
+            throw address.silence(e, OperatingSystem.current());
         }
     }
 
@@ -116,36 +117,11 @@ public final class Engine implements AutoCloseable {
                             + max
                             + ", but the lab needs "
                             + ApiVersion.OLDEST_USABLE
-                            + "): install engine 20.10 or later");
+                            + ")",
+                    "install engine 20.10 or later",
+                    null);
         }
         return ApiVersion.PREFERRED.clampedTo(min, max);
-    }
-
-    private static String whyNoAnswer(URI host, Exception failure) {
-        if ("unix".equals(host.getScheme())) {
-            Path socket = Path.of(host.getPath());
-            if (Files.exists(socket) && !Files.isWritable(socket)) {
-                return "no permission on "
-                        + socket
-                        + ": run as root, or add yourself to the group docker and log in again";
-            }
-            return "no Docker engine answers at " + socket + ": run docker/engine up";
-        }
-        String reason = isTimeout(failure) ? "no answer in time" : rootMessage(failure);
-        return "no Docker engine answers at "
-                + host
-                + " ("
-                + reason
-                + "): start that engine, or check DOCKER_HOST and 'docker context show'";
-    }
-
-    private static boolean isTimeout(Throwable failure) {
-        for (Throwable t = failure; t != null; t = t.getCause()) {
-            if (t instanceof TimeoutException || t instanceof java.net.SocketTimeoutException) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Returns the message of a failure's innermost cause, in one line. */
@@ -155,29 +131,38 @@ public final class Engine implements AutoCloseable {
             root = root.getCause();
         }
         String message = root.getMessage();
+        if (root instanceof DockerException && message != null) {
+            message = engineWords(message);
+        }
         return (message == null ? root.getClass().getSimpleName() : message)
                 .strip()
                 .replaceAll("\\s+", " ");
     }
 
-    private static DockerClientConfig config(
-            @Nullable String dockerHost, @Nullable String version) {
-        DefaultDockerClientConfig.Builder builder =
-                DefaultDockerClientConfig.createDefaultConfigBuilder();
-        if (dockerHost != null && !dockerHost.isBlank()) {
-            builder.withDockerHost(dockerHost);
+    /** The library reports an engine's error as {@code Status 500: {"message": "…"}}. */
+    private static String engineWords(String error) {
+        try {
+            return JsonMapper.shared()
+                    .readTree(error.substring(Math.max(0, error.indexOf('{'))))
+                    .path("message")
+                    .asString(error);
+        } catch (JacksonException e) {
+            return error;
         }
-        if (version != null) {
-            builder.withApiVersion(version);
-        }
-        return builder.build();
     }
 
-    private static DockerClient client(DockerClientConfig config, @Nullable Duration timeout) {
+    private static DockerClient client(
+            URI host, @Nullable ApiVersion version, @Nullable Duration timeout) {
+        // This builder reads no file of the user, which the library would fail on if it is empty.
+        DefaultDockerClientConfig.Builder settings =
+                new DefaultDockerClientConfig.Builder().withDockerHost(host.toString());
+        if (version != null) {
+            settings.withApiVersion(version.toString());
+        }
+        DockerClientConfig config = settings.build();
         ZerodepDockerHttpClient.Builder http =
                 new ZerodepDockerHttpClient.Builder()
                         .dockerHost(config.getDockerHost())
-                        .sslConfig(config.getSSLConfig())
                         .maxConnections(CONNECTIONS_MAX)
                         .connectionTimeout(CONNECT_TIMEOUT);
         if (timeout != null) {
@@ -198,7 +183,61 @@ public final class Engine implements AutoCloseable {
 
     /** Version of the engine, for example "20.10.24". */
     public String version() {
-        return version;
+        return version.getVersion();
+    }
+
+    /** Whether the engine is Podman, which offers Docker's API. */
+    public boolean isPodman() {
+        List<VersionComponent> parts = version.getComponents();
+        return parts != null
+                && parts.stream().anyMatch(part -> "Podman Engine".equals(part.getName()));
+    }
+
+    /** The processor of the engine's machine, for example "amd64" or "arm64". */
+    String architecture() {
+        return String.valueOf(version.getArch());
+    }
+
+    /** Whether containers run programs that are built for this machine. */
+    boolean runsProgramsOfThisMachine() {
+        String own = System.getProperty("os.arch", "").replace("aarch64", "arm64");
+        return OperatingSystem.current().isLinux() && own.equals(architecture());
+    }
+
+    /**
+     * Whether the engine runs on this machine's kernel, and not in a virtual machine or far away.
+     */
+    public boolean sharesKernel() {
+        return host.getScheme().equals("unix")
+                && System.getProperty("os.version", "").equals(version.getKernelVersion());
+    }
+
+    /** Returns what a running container uses now. */
+    public Statistics statistics(String container) throws IOException {
+        // Take the first sample of the stream. Asked for a single one, the engine waits for two.
+        CompletableFuture<Statistics> first = new CompletableFuture<>();
+        ResultCallback<Statistics> samples =
+                new ResultCallback.Adapter<>() {
+                    @Override
+                    public void onNext(Statistics sample) {
+                        first.complete(sample);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        first.completeExceptionally(failure);
+                    }
+                };
+        try (samples) {
+            commands.statsCmd(container).exec(samples);
+            return first.orTimeout(STATISTICS_SECONDS, TimeUnit.SECONDS).join();
+        } catch (CompletionException e) {
+            throw new EngineException("the engine sent no statistics: " + rootMessage(e), e);
+        }
+    }
+
+    DockerSettings settings() {
+        return settings;
     }
 
     /** Version of the API in use, for example "1.41". */
@@ -208,7 +247,7 @@ public final class Engine implements AutoCloseable {
 
     @Override
     public String toString() {
-        return version + " at " + host;
+        return version() + " at " + host;
     }
 
     public URI host() {

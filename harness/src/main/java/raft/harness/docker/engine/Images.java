@@ -1,38 +1,18 @@
 package raft.harness.docker.engine;
 
-import com.github.dockerjava.api.async.ResultCallback;
-import com.github.dockerjava.api.command.BuildImageCmd;
-import com.github.dockerjava.api.command.BuildImageResultCallback;
-import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.api.model.PullResponseItem;
-
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.files.FileTools;
 import raft.harness.system.ImageSource;
 
-import java.io.BufferedOutputStream;
-import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -50,7 +30,7 @@ public final class Images {
     private static final String DEBIAN = "debian:bookworm-slim";
     private static final String BASE = "raftlab/base";
     private static final String NET = "raftlab/net";
-    private static final String RUNTIME = "raftlab/runtime";
+
     private static final String NODE = "raftlab/node";
 
     /**
@@ -59,21 +39,17 @@ public final class Images {
      */
     private static final String PREPARE = "prepare";
 
-    /** Maximum time to pull an image. After that, the image counts as unavailable. */
-    private static final long PULL_SECONDS = 60;
-
-    private static final long BUILD_SECONDS = 300;
-    private static final Duration PROGRAM_LIMIT = Duration.ofMinutes(10);
-
-    private final Engine engine;
+    private final ImageStore store;
+    private final NodeJava java;
     private final Path definitions;
     private final Path cache;
     private final Consumer<String> progress;
 
     private Images(Engine engine, Consumer<String> progress) throws EngineException {
-        this.engine = engine;
-        this.definitions = ProjectFolder.find().resolve("docker");
-        this.cache = ProjectFolder.cache();
+        this.store = new ImageStore(engine, ProjectFolder.find(), ProjectFolder.cache(), progress);
+        this.java = new NodeJava(store);
+        this.definitions = store.project().resolve("docker");
+        this.cache = store.cache();
         this.progress = progress;
     }
 
@@ -113,62 +89,56 @@ public final class Images {
      * Which images are present, determined without building any.
      *
      * @param net tag of the network container's image, or null if it is missing
-     * @param canBeMade whether the missing images can be built, as far as that is known
      * @param words the state of the images in a few words, for the user
      * @param present whether all images are present
      */
-    public record Outlook(@Nullable String net, boolean present, boolean canBeMade, String words) {}
+    public record Outlook(@Nullable String net, boolean present, String words) {}
 
     public static Outlook outlook(Engine engine, Path nodeJar) throws IOException {
         Images images = new Images(engine, line -> {});
         Bases made = images.basesOfNow();
-        String net = images.has(made.net()) ? made.net() : null;
-        if (net != null && images.has(made.base())) {
-            String runtime = images.runtimeTag(made.base(), RuntimeImage.OWN_NODE);
+        String net = images.store.has(made.net()) ? made.net() : null;
+        if (net != null && images.store.has(made.base())) {
+            String runtime = images.java.tag(made.base(), RuntimeImage.OWN_NODE);
             boolean whole =
-                    images.has(runtime)
+                    images.store.has(runtime)
                             && Files.isReadable(nodeJar)
-                            && images.has(images.nodeTag(runtime, Files.readAllBytes(nodeJar)));
+                            && images.store.has(
+                                    images.nodeTag(runtime, Files.readAllBytes(nodeJar)));
             return new Outlook(
                     net,
                     whole,
-                    true,
                     whole
                             ? "all present"
                             : "base images present; the node's image will be built in seconds");
         }
-        if (images.has(DEBIAN)) {
-            return new Outlook(
-                    net, false, true, "will be built from " + DEBIAN + ", which is present");
+        if (images.store.has(DEBIAN)) {
+            return new Outlook(net, false, "will be built from " + DEBIAN + ", which is present");
         }
-        boolean bootstrap =
-                "root".equals(System.getProperty("user.name"))
-                        && Files.isExecutable(Path.of("/usr/bin/apt-get"));
         return new Outlook(
                 net,
                 false,
-                bootstrap,
-                bootstrap
+                images.canBootstrap()
                         ? "will be pulled, or built from this machine's Debian packages"
-                        : DEBIAN + " is not present, and building it here needs root and apt");
+                        : "the first run pulls " + DEBIAN + ", so it needs the network");
     }
 
     /**
-     * Locks this image, so that two runs do not both build it. Each image locks its own byte of the
-     * lock file, so a long build does not hold up runs that need other images.
+     * Makes sure that Java starts in the nodes' image, as a run does, and keeps the image for later
+     * runs.
+     *
+     * @return which Java the nodes get, or null if there is no base image to try it in
+     * @throws EngineException if no Java starts
      */
-    private Closeable lock(String tag) throws IOException {
-        Files.createDirectories(cache);
-        FileChannel channel =
-                FileChannel.open(
-                        cache.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        try {
-            channel.lock(Integer.toUnsignedLong(tag.hashCode()), 1, false);
-            return channel;
-        } catch (IOException | RuntimeException e) {
-            channel.close();
-            throw e;
+    public static @Nullable String checkJava(Engine engine, Consumer<String> progress)
+            throws IOException {
+        Images images = new Images(engine, progress);
+        for (String base : List.of(images.basesOfNow().base(), DEBIAN)) {
+            if (images.store.has(base)) {
+                return images.java.origin(images.java.ensure(base, RuntimeImage.OWN_NODE));
+            }
         }
+        return null;
     }
 
     /** If RAFT_NET_IMAGE is set, uses that image for the network containers. */
@@ -180,12 +150,7 @@ public final class Images {
     private record Bases(String base, String net) {}
 
     private Ready withImage(String image) throws IOException {
-        if (!has(image) && !pulled(image)) {
-            throw new EngineException(
-                    "there is no image "
-                            + image
-                            + " and it cannot be pulled; build it, or load it with 'docker load'");
-        }
+        store.fetch(image);
         return new Ready(bases().net(), image);
     }
 
@@ -200,9 +165,9 @@ public final class Images {
                 Files.readAllLines(folder.resolve("Dockerfile")).contains("FROM ${JAVA}");
         Map<String, String> base =
                 needsJava
-                        ? Map.of("JAVA", runtime(bases.base(), RuntimeImage.ANY_SYSTEM))
+                        ? Map.of("JAVA", java.ensure(bases.base(), RuntimeImage.ANY_SYSTEM))
                         : Map.of("BASE", bases.base());
-        StringBuilder parts = new StringBuilder(id(base.values().iterator().next()));
+        StringBuilder parts = new StringBuilder(store.id(base.values().iterator().next()));
         parts.append(new TreeMap<>(source.environment()));
         List<Path> files;
         try (Stream<Path> all = Files.walk(folder)) {
@@ -213,8 +178,8 @@ public final class Images {
                     .append(Hashes.shortHash(Files.readAllBytes(file)));
         }
         String image = source.tag() + ":" + Hashes.shortHash(parts.toString());
-        try (var _ = lock(source.tag())) {
-            if (!has(image)) {
+        try (var _ = store.lock(source.tag())) {
+            if (!store.has(image)) {
                 buildFolder(source, files, base, image);
             }
         }
@@ -235,7 +200,7 @@ public final class Images {
                 Files.createDirectories(copy.getParent());
                 Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
             }
-            build(context, base, image);
+            store.build(context, base, image);
         } finally {
             FileTools.deleteTree(context);
         }
@@ -245,12 +210,12 @@ public final class Images {
         Path log = cache.resolve(source.tag().replace('/', '-') + ".log");
         Path program = source.folder().resolve(PREPARE);
         String took =
-                run(
+                Script.run(
                         program,
                         source.environment(),
-                        context,
+                        context.toString(),
                         log,
-                        PROGRAM_LIMIT,
+                        Script.USUAL_LIMIT,
                         why -> program + " failed: " + why + " (full log: " + log + ")");
         progress.accept("the image " + source.tag() + " uses " + took);
     }
@@ -260,22 +225,22 @@ public final class Images {
             throw new EngineException("the node's jar " + nodeJar + " is missing; build it first");
         }
         Bases bases = bases();
-        String runtime = runtime(bases.base(), RuntimeImage.OWN_NODE);
+        String runtime = java.ensure(bases.base(), RuntimeImage.OWN_NODE);
         return new Ready(bases.net(), node(runtime, nodeJar));
     }
 
     private String node(String runtime, Path nodeJar) throws IOException {
         byte[] jar = Files.readAllBytes(nodeJar);
-        String dockerfile = definition("node.Dockerfile");
+        String dockerfile = store.definition("node.Dockerfile");
         String tag = nodeTag(runtime, jar);
-        try (var _ = lock(tag)) {
-            if (!has(tag)) {
+        try (var _ = store.lock(tag)) {
+            if (!store.has(tag)) {
                 progress.accept("building the image of " + nodeJar.getFileName());
                 Path context = Files.createTempDirectory(cache, "context.");
                 try {
                     Files.write(context.resolve("raft-node.jar"), jar);
                     Files.writeString(context.resolve("Dockerfile"), dockerfile);
-                    build(context, Map.of("RUNTIME", runtime), tag);
+                    store.build(context, Map.of("RUNTIME", runtime), tag);
                 } finally {
                     FileTools.deleteTree(context);
                 }
@@ -287,26 +252,8 @@ public final class Images {
     private String nodeTag(String runtime, byte[] jar) throws IOException {
         return NODE
                 + ":"
-                + Hashes.shortHash(runtime + definition("node.Dockerfile") + Hashes.shortHash(jar));
-    }
-
-    private String runtimeTag(String base, RuntimeImage java) throws IOException {
-        return RUNTIME
-                + ":"
-                + Hashes.shortHash(id(base) + definition("runtime.Dockerfile") + java.key());
-    }
-
-    private String runtime(String base, RuntimeImage java) throws IOException {
-        String dockerfile = definition("runtime.Dockerfile");
-        String tag = runtimeTag(base, java);
-        try (var _ = lock(tag)) {
-            if (!has(tag)) {
-                Path context = java.ensure(cache, progress);
-                Files.writeString(context.resolve("Dockerfile"), dockerfile);
-                build(context, Map.of("BASE", base), tag);
-            }
-        }
-        return tag;
+                + Hashes.shortHash(
+                        runtime + store.definition("node.Dockerfile") + Hashes.shortHash(jar));
     }
 
     /**
@@ -316,8 +263,8 @@ public final class Images {
      */
     private Bases bases() throws IOException {
         Bases made = basesOfNow();
-        try (var _ = lock(BASE)) {
-            if (!has(made.base()) || !has(made.net())) {
+        try (var _ = store.lock(BASE)) {
+            if (!store.has(made.base()) || !store.has(made.net())) {
                 buildBases(made);
             }
         }
@@ -325,29 +272,48 @@ public final class Images {
     }
 
     private void buildBases(Bases made) throws IOException {
-        boolean present = has(DEBIAN);
-        if (present || pulled(DEBIAN)) {
-            progress.accept("base image: " + DEBIAN + (present ? " is present" : " was pulled"));
-            if (fromDebian(definition("net.Dockerfile"), made)) {
-                return;
+        String why;
+        try {
+            store.fetch(DEBIAN);
+            progress.accept("building the image with the fault tools (once)");
+            fromDebian(store.definition("net.Dockerfile"), made);
+            return;
+        } catch (ImageStore.BuildFailure e) {
+            why = "packages cannot be installed in a container here (" + e.lastWords + ")";
+        } catch (EngineException e) {
+            if (!canBootstrap() || Thread.currentThread().isInterrupted()) {
+                throw e;
             }
+            why = e.problem();
         }
+        if (!canBootstrap()) {
+            throw new EngineException(
+                    why, "check the network and the proxy settings of the engine", null);
+        }
+        progress.accept(why);
         bootstrap(made);
+    }
+
+    /** Whether {@code docker/bootstrap} can build the base images from this machine's packages. */
+    private boolean canBootstrap() {
+        return store.engine().runsProgramsOfThisMachine()
+                && "root".equals(System.getProperty("user.name"))
+                && Files.isExecutable(Path.of("/usr/bin/apt-get"));
     }
 
     private Bases basesOfNow() throws IOException {
         String version =
                 Hashes.shortHash(
-                        definition("bootstrap")
-                                + definition("net.Dockerfile")
-                                + definition("faults/disk.c")
-                                + definition("faults/packets.c")
-                                + definition("faults/make")
-                                + definition("faults/run"));
+                        store.definition("bootstrap")
+                                + store.definition("net.Dockerfile")
+                                + store.definition("faults/disk.c")
+                                + store.definition("faults/packets.c")
+                                + store.definition("faults/make")
+                                + store.definition("faults/run"));
         return new Bases(BASE + ":" + version, NET + ":" + version);
     }
 
-    private boolean fromDebian(String netDockerfile, Bases made) throws IOException {
+    private void fromDebian(String netDockerfile, Bases made) throws IOException {
         Path context = Files.createTempDirectory(cache, "context.");
         try {
             Files.writeString(context.resolve("Dockerfile"), netDockerfile);
@@ -358,17 +324,12 @@ public final class Images {
                         faults.resolve(file),
                         StandardCopyOption.COPY_ATTRIBUTES);
             }
-            build(context, Map.of("BASE", DEBIAN), made.net());
-        } catch (EngineException e) {
-            progress.accept(
-                    "packages cannot be installed in a container here (" + e.getMessage() + ")");
-            return false;
+            store.build(context, Map.of("BASE", DEBIAN), made.net());
         } finally {
             FileTools.deleteTree(context);
         }
         String version = made.base().substring(BASE.length() + 1);
-        engine.commands().tagImageCmd(DEBIAN, BASE, version).exec();
-        return true;
+        store.engine().commands().tagImageCmd(DEBIAN, BASE, version).exec();
     }
 
     private void bootstrap(Bases made) throws IOException {
@@ -387,12 +348,12 @@ public final class Images {
     private void runBootstrap(Path work) throws IOException {
         Path log = cache.resolve("bootstrap.log");
         String tool =
-                run(
+                Script.run(
                         definitions.resolve("bootstrap"),
                         Map.of(),
-                        work,
+                        work.toString(),
                         log,
-                        PROGRAM_LIMIT,
+                        Script.USUAL_LIMIT,
                         why ->
                                 "no base image: "
                                         + DEBIAN
@@ -406,66 +367,6 @@ public final class Images {
     }
 
     /**
-     * Runs a program on this machine, with one folder as its argument.
-     *
-     * @return the first line that the program printed
-     * @param failure turns the last line of standard error into an error message
-     */
-    static String run(
-            Path program,
-            Map<String, String> environment,
-            Path folder,
-            Path log,
-            Duration limit,
-            UnaryOperator<String> failure)
-            throws IOException {
-        ProcessBuilder builder =
-                new ProcessBuilder(program.toString(), folder.toString())
-                        .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-                        .redirectError(log.toFile());
-        // The program may run Maven, and the lab's Java may be the only one on the machine.
-        builder.environment().put("JAVA_HOME", RuntimeImage.JAVA_HOME.toString());
-        builder.environment().putAll(environment);
-        // Use a file, because reading from a pipe has no timeout.
-        Path output = Files.createTempFile(log.getParent(), "output.", ".txt");
-        try {
-            Process process = builder.redirectOutput(output.toFile()).start();
-            try {
-                if (!process.waitFor(limit)) {
-                    end(process);
-                    throw new EngineException(program + " did not end in time; see " + log);
-                }
-            } catch (InterruptedException e) {
-                end(process);
-                Thread.currentThread().interrupt();
-                throw new EngineException("interrupted while " + program + " ran", e);
-            }
-            if (process.exitValue() != 0) {
-                throw new EngineException(failure.apply(lastLine(log)));
-            }
-            return new String(Files.readAllBytes(output), StandardCharsets.UTF_8)
-                    .lines()
-                    .findFirst()
-                    .orElse("");
-        } finally {
-            Files.deleteIfExists(output);
-        }
-    }
-
-    /** Ends a script and the tools that it started. */
-    private static void end(Process process) {
-        List<ProcessHandle> tools = process.descendants().toList();
-        process.destroy();
-        tools.forEach(ProcessHandle::destroy);
-    }
-
-    private static String lastLine(Path file) throws IOException {
-        return Files.readAllLines(file).stream()
-                .filter(line -> !line.isBlank())
-                .reduce("", (before, line) -> line.strip());
-    }
-
-    /**
      * Turns an archive into an image. This method uses a Dockerfile with ADD, because the Docker
      * client library's import command sends an empty body.
      */
@@ -475,89 +376,6 @@ public final class Images {
         Files.writeString(
                 context.resolve("Dockerfile"),
                 "FROM scratch\nADD " + archive + " /\nCMD [\"bash\"]\n");
-        build(context, Map.of(), tag);
-    }
-
-    private boolean pulled(String image) {
-        progress.accept("pulling " + image);
-        try {
-            ResultCallback.Adapter<PullResponseItem> pull =
-                    engine.streams().pullImageCmd(image).start();
-            boolean ended = pull.awaitCompletion(PULL_SECONDS, TimeUnit.SECONDS);
-            pull.close();
-            return ended && has(image);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        } catch (IOException | RuntimeException e) {
-            return false; // The registry is unreachable or lacks the image.
-        }
-    }
-
-    private void build(Path context, Map<String, String> arguments, String tag) throws IOException {
-        Path archive = Files.createTempFile(cache, "context.", ".tar");
-        try {
-            packed(context, archive);
-            try (InputStream content = Files.newInputStream(archive)) {
-                BuildImageCmd command =
-                        engine.streams()
-                                .buildImageCmd(content)
-                                .withTags(Set.of(tag))
-                                .withLabels(Map.of(Owner.IMAGE, tag))
-                                .withRemove(true)
-                                .withForcerm(true)
-                                .withPull(false);
-                arguments.forEach(command::withBuildArg);
-                String id =
-                        command.exec(new BuildImageResultCallback())
-                                .awaitImageId(BUILD_SECONDS, TimeUnit.SECONDS);
-                assert !id.isEmpty();
-            }
-        } catch (RuntimeException e) {
-            throw new EngineException(
-                    "building the image " + tag + " failed: " + Engine.rootMessage(e), e);
-        } finally {
-            Files.deleteIfExists(archive);
-        }
-    }
-
-    /**
-     * Packs the build context without compression. The Docker client library would compress it,
-     * which takes longer than the rest of the build.
-     */
-    private static void packed(Path context, Path archive) throws IOException {
-        try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(archive));
-                TarArchiveOutputStream tar = new TarArchiveOutputStream(file);
-                // The Java runtime can be a link to a folder.
-                Stream<Path> all = Files.walk(context, FileVisitOption.FOLLOW_LINKS)) {
-            tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
-            for (Path path : all.filter(Files::isRegularFile).sorted().toList()) {
-                TarArchiveEntry entry = new TarArchiveEntry(context.relativize(path).toString());
-                entry.setSize(Files.size(path));
-                entry.setMode(Files.isExecutable(path) ? 0100755 : 0100644);
-                // Leave out times and owners, so that the same content gives the same layer.
-                entry.setModTime(0);
-                tar.putArchiveEntry(entry);
-                Files.copy(path, tar);
-                tar.closeArchiveEntry();
-            }
-        }
-    }
-
-    private boolean has(String image) {
-        try {
-            engine.commands().inspectImageCmd(image).exec();
-            return true;
-        } catch (NotFoundException e) {
-            return false;
-        }
-    }
-
-    private String id(String image) {
-        return String.valueOf(engine.commands().inspectImageCmd(image).exec().getId());
-    }
-
-    private String definition(String name) throws IOException {
-        return Files.readString(definitions.resolve(name));
+        store.build(context, Map.of(), tag);
     }
 }

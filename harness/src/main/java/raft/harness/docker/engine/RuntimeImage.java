@@ -16,7 +16,8 @@ import java.util.function.Consumer;
  * 15 seconds on it.
  *
  * <p>A release of the lab has no jlink. Its own runtime is small and has all modules that nodes
- * need, so the nodes use that runtime.
+ * need, so the nodes use that runtime. {@link NodeJava} has other sources if this one does not
+ * start in the image.
  */
 enum RuntimeImage {
     /** Runtime of our own node, whose jar has no dependencies. */
@@ -27,6 +28,9 @@ enum RuntimeImage {
      * libraries often use.
      */
     ANY_SYSTEM("java.se,jdk.httpserver,jdk.management,jdk.net,jdk.unsupported");
+
+    /** Debian's JDK comes with 700 MB of debug symbols. */
+    private static final String WITHOUT_SYMBOLS = "--exclude-files=**.debuginfo,**.diz";
 
     private static final long LINK_SECONDS = 300;
     static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
@@ -52,7 +56,7 @@ enum RuntimeImage {
                         + " "
                         + System.getProperty("os.arch", "")
                         + " "
-                        + (runsOnFullJdk() ? modules : JAVA_HOME));
+                        + (runsOnFullJdk() ? modules + WITHOUT_SYMBOLS : JAVA_HOME));
     }
 
     /**
@@ -103,6 +107,7 @@ enum RuntimeImage {
                                 "-J-XX:+UseSerialGC",
                                 "--add-modules",
                                 modules,
+                                WITHOUT_SYMBOLS,
                                 "--no-man-pages",
                                 "--no-header-files",
                                 "--generate-cds-archive",

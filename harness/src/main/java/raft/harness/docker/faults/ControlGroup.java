@@ -12,6 +12,9 @@ import java.util.OptionalLong;
  * Reads what the kernel says about a process's control group (cgroup). Supports version 1, which
  * has one tree for each controller, and version 2, which has one tree for all. The methods return
  * an empty result if the Docker engine runs on another machine or the files cannot be read.
+ *
+ * <p>An engine in a virtual machine or another namespace reports process IDs that mean something
+ * else here. So a group counts only if its path names the container.
  */
 final class ControlGroup {
     /** A value of the control group, with the name of its file in each version. */
@@ -48,16 +51,19 @@ final class ControlGroup {
     /**
      * Returns the whole text of the file that holds {@code fact}.
      *
-     * @param pid null or 0 if the process is not running
+     * @param container the container's ID
+     * @param pid its main process; null or 0 if it is not running
      * @return "" if the file cannot be read
      */
-    String text(@Nullable Long pid, Fact fact) {
+    String text(String container, @Nullable Long pid, Fact fact) {
         if (pid == null || pid <= 0) {
             return "";
         }
         try {
             Path file = file(Files.readAllLines(processes.resolve(pid + "/cgroup")), fact);
-            return file == null ? "" : Files.readString(file).strip();
+            return file == null || !file.toString().contains(container)
+                    ? ""
+                    : Files.readString(file).strip();
         } catch (IOException e) {
             return "";
         }
@@ -67,8 +73,8 @@ final class ControlGroup {
      * Returns the first number in the file for {@code fact}, or -1 if the file says "max" (no
      * limit).
      */
-    OptionalLong number(@Nullable Long pid, Fact fact) {
-        String text = text(pid, fact);
+    OptionalLong number(String container, @Nullable Long pid, Fact fact) {
+        String text = text(container, pid, fact);
         if (text.isEmpty()) {
             return OptionalLong.empty();
         }

@@ -135,6 +135,12 @@ final class NodeProcess {
                                 how + ", but stays down because of fault " + killedBy.first());
                     }
                     ContainerState state = state();
+                    // Do not wait for an answer: the end of the pause is queued behind this work.
+                    if (isPaused(state) && !pausedBy.isEmpty()) {
+                        return found(
+                                Status.INSTALLED,
+                                how + ", but stays paused because of fault " + pausedBy.first());
+                    }
                     if (isRunning(state)) {
                         FaultOutcome outcome = proveAnswering(how);
                         state = state();
@@ -390,7 +396,7 @@ final class NodeProcess {
                 paused && silent ? Status.INSTALLED : Status.INDETERMINATE,
                 "was told to pause; container is "
                         + (paused ? "paused" : "not paused")
-                        + freezer(state)
+                        + freezer()
                         + ", /status "
                         + (silent
                                 ? "did not answer within " + SILENCE_MILLIS + " ms"
@@ -418,15 +424,21 @@ final class NodeProcess {
         if (isPaused(state())) {
             return found(Status.INDETERMINATE, "is still paused");
         }
-        return proveAnswering("runs again" + freezer(state));
+        return proveAnswering("runs again" + freezer());
     }
 
     /**
      * Returns a clause that says whether the kernel's cgroup freezer has frozen the process, or ""
      * if the cgroup cannot be read.
      */
-    private static String freezer(ContainerState state) {
-        String said = new ControlGroup().text(state.getPidLong(), ControlGroup.Fact.FREEZER);
+    private String freezer() {
+        var seen = engine.commands().inspectContainerCmd(pod.nodeContainer()).exec();
+        String said =
+                new ControlGroup()
+                        .text(
+                                seen.getId(),
+                                seen.getState().getPidLong(),
+                                ControlGroup.Fact.FREEZER);
         return said.isEmpty() ? "" : ", its cgroup's freezer state is " + said;
     }
 

@@ -3,8 +3,7 @@ package raft.harness.docker.faults;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.UpdateContainerCmd;
 import com.github.dockerjava.api.model.HostConfig;
-
-import org.jspecify.annotations.Nullable;
+import com.github.dockerjava.api.model.MemoryStatsConfig;
 
 import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.Pod;
@@ -118,7 +117,7 @@ final class Quotas {
                         .orElse(-1);
         update().withCpuPeriod(PERIOD_MICROS).withCpuQuota(quota).exec();
         Long seen = host().getCpuQuota();
-        OptionalLong kernel = groups.number(pid(), Fact.CPU_QUOTA);
+        OptionalLong kernel = number(Fact.CPU_QUOTA);
         boolean right =
                 seen != null
                         && (seen == quota || (quota < 0 && seen <= 0))
@@ -137,7 +136,7 @@ final class Quotas {
         long limit = memoryLimits.values().stream().mapToLong(l -> l).min().orElse(memoryBytes);
         update().withMemory(limit).withMemorySwap(limit).exec();
         Long seen = host().getMemory();
-        OptionalLong kernel = groups.number(pid(), Fact.MEMORY_LIMIT);
+        OptionalLong kernel = number(Fact.MEMORY_LIMIT);
         boolean right =
                 seen != null
                         && seen == limit
@@ -170,16 +169,25 @@ final class Quotas {
     }
 
     private long usedBytes() throws IOException {
-        return groups.number(pid(), Fact.MEMORY_USED)
-                .orElseThrow(
-                        () ->
-                                new IOException(
-                                        "its memory use is unknown (the"
-                                                + " engine's control groups are not readable)"));
+        OptionalLong used = number(Fact.MEMORY_USED);
+        if (used.isPresent()) {
+            return used.getAsLong();
+        }
+        // The engine's statistics are slower, but they also come from an engine in a virtual
+        // machine.
+        MemoryStatsConfig memory = engine.statistics(pod.nodeContainer()).getMemoryStats();
+        Long reported = memory == null ? null : memory.getUsage();
+        if (reported == null || reported == 0) {
+            throw new IOException("the engine does not report its memory use");
+        }
+        return reported;
     }
 
     private String throttled() {
-        for (String line : groups.text(pid(), Fact.CPU_STATISTICS).lines().toList()) {
+        InspectContainerResponse seen = inspect();
+        String statistics =
+                groups.text(seen.getId(), seen.getState().getPidLong(), Fact.CPU_STATISTICS);
+        for (String line : statistics.lines().toList()) {
             if (line.startsWith("nr_throttled ")) {
                 return " was throttled " + line.substring(13) + " times since it started";
             }
@@ -187,8 +195,9 @@ final class Quotas {
         return "";
     }
 
-    private @Nullable Long pid() {
-        return inspect().getState().getPidLong();
+    private OptionalLong number(Fact fact) {
+        InspectContainerResponse seen = inspect();
+        return groups.number(seen.getId(), seen.getState().getPidLong(), fact);
     }
 
     private FaultOutcome found(Status status, String what) {

@@ -3,15 +3,10 @@ package raft.harness.docker.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,17 +18,8 @@ import java.util.Map;
  */
 final class EngineTest {
     @Test
-    void withoutAnEngineTheCommandThatStartsOneIsNamed(@TempDir Path folder) {
-        assertThatThrownBy(() -> Engine.connect("unix://" + folder.resolve("docker.sock")))
-                .isInstanceOf(EngineException.class)
-                .hasMessage(
-                        "no Docker engine answers at %s: run docker/engine up",
-                        folder.resolve("docker.sock"));
-    }
-
-    @Test
     void unreachableRemoteEngineSuggestsUnsettingDockerHost() {
-        assertThatThrownBy(() -> Engine.connect("tcp://127.0.0.1:1"))
+        assertThatThrownBy(() -> connect("tcp://127.0.0.1:1"))
                 .isInstanceOf(EngineException.class)
                 .hasMessageContaining("answers at tcp://127.0.0.1:1")
                 .hasMessageContaining("check DOCKER_HOST");
@@ -44,7 +30,7 @@ final class EngineTest {
         withEngine(
                 "{\"Version\":\"19.03.5\",\"ApiVersion\":\"1.40\",\"MinAPIVersion\":\"1.12\"}",
                 host ->
-                        assertThatThrownBy(() -> Engine.connect(host))
+                        assertThatThrownBy(() -> connect(host))
                                 .isInstanceOf(EngineException.class)
                                 .hasMessageContaining("19.03.5")
                                 .hasMessageContaining("install engine 20.10 or later"));
@@ -55,7 +41,7 @@ final class EngineTest {
         withEngine(
                 "{\"Version\":\"29.1.0\",\"ApiVersion\":\"1.52\",\"MinAPIVersion\":\"1.44\"}",
                 host -> {
-                    try (Engine engine = Engine.connect(host)) {
+                    try (Engine engine = connect(host)) {
                         assertThat(engine.apiVersion()).isEqualTo("1.44");
                         assertThat(engine.version()).isEqualTo("29.1.0");
                     }
@@ -68,10 +54,10 @@ final class EngineTest {
         Path log = folder.resolve("log");
         assertThatThrownBy(
                         () ->
-                                Images.run(
+                                Script.run(
                                         Path.of("/bin/sh"),
                                         Map.of(),
-                                        script,
+                                        script.toString(),
                                         log,
                                         Duration.ofMillis(50),
                                         why -> why))
@@ -84,10 +70,10 @@ final class EngineTest {
         Path script = Files.writeString(folder.resolve("prepare"), "echo first; seq 100000");
         Path log = folder.resolve("log");
         assertThat(
-                        Images.run(
+                        Script.run(
                                 Path.of("/bin/sh"),
                                 Map.of(),
-                                script,
+                                script.toString(),
                                 log,
                                 Duration.ofSeconds(30),
                                 why -> why))
@@ -98,24 +84,14 @@ final class EngineTest {
         void of(String host) throws IOException;
     }
 
-    /** Starts a server that answers {@code /version} like an engine, and nothing else. */
+    private static Engine connect(String host) throws EngineException {
+        return Engine.connect(new DockerSettings(Map.of("DOCKER_HOST", host)));
+    }
+
     private static void withEngine(String version, Use use) throws IOException {
-        HttpServer server =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext(
-                "/version",
-                exchange -> {
-                    byte[] body = version.getBytes(StandardCharsets.UTF_8);
-                    exchange.getResponseHeaders().add("Content-Type", "application/json");
-                    exchange.sendResponseHeaders(200, body.length);
-                    exchange.getResponseBody().write(body);
-                    exchange.close();
-                });
-        server.start();
-        try {
-            use.of("tcp://127.0.0.1:" + server.getAddress().getPort());
-        } finally {
-            server.stop(0);
+        try (FakeEngine engine = new FakeEngine()) {
+            engine.answer("/version", 200, version);
+            use.of(engine.host());
         }
     }
 }

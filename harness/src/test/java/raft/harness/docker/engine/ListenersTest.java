@@ -19,9 +19,12 @@ final class ListenersTest {
     })
     void theKernelsTableTellsWhyPort8000DoesNotAnswer(String local, String state, String cause) {
         String table =
-                "  sl  local_address rem_address   st tx_queue rx_queue\n"
-                        + "   0: %s 00000000:0000 %s 0:0\n";
+                """
+                  sl  local_address rem_address   st tx_queue rx_queue
+                   0: %s 00000000:0000 %s 0:0
+                """
+                        .formatted(local, state);
 
-        assertThat(Listeners.parse(table.formatted(local, state)).whyNot(8000)).contains(cause);
+        assertThat(Listeners.parse(table).whyNot(8000)).contains(cause);
     }
 }

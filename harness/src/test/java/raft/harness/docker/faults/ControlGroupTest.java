@@ -38,11 +38,11 @@ final class ControlGroupTest {
         file("sys/cpu/docker/abc/cpu.stat", "nr_periods 7\nnr_throttled 3\n");
         file("sys/freezer/docker/abc/freezer.state", "FROZEN\n");
         ControlGroup groups = groups();
-        assertThat(groups.number(PID, Fact.MEMORY_USED)).hasValue(1_048_576);
-        assertThat(groups.number(PID, Fact.MEMORY_LIMIT)).hasValue(402_653_184);
-        assertThat(groups.number(PID, Fact.CPU_QUOTA)).hasValue(-1);
-        assertThat(groups.text(PID, Fact.CPU_STATISTICS)).contains("nr_throttled 3");
-        assertThat(groups.text(PID, Fact.FREEZER)).isEqualTo("FROZEN");
+        assertThat(groups.number("abc", PID, Fact.MEMORY_USED)).hasValue(1_048_576);
+        assertThat(groups.number("abc", PID, Fact.MEMORY_LIMIT)).hasValue(402_653_184);
+        assertThat(groups.number("abc", PID, Fact.CPU_QUOTA)).hasValue(-1);
+        assertThat(groups.text("abc", PID, Fact.CPU_STATISTICS)).contains("nr_throttled 3");
+        assertThat(groups.text("abc", PID, Fact.FREEZER)).isEqualTo("FROZEN");
     }
 
     @Test
@@ -55,11 +55,11 @@ final class ControlGroupTest {
         file(group + "cpu.stat", "usage_usec 9\nnr_throttled 3\n");
         file(group + "cgroup.freeze", "1\n");
         ControlGroup groups = groups();
-        assertThat(groups.number(PID, Fact.MEMORY_USED)).hasValue(1_048_576);
-        assertThat(groups.number(PID, Fact.MEMORY_LIMIT)).hasValue(-1);
-        assertThat(groups.number(PID, Fact.CPU_QUOTA)).hasValue(20_000);
-        assertThat(groups.text(PID, Fact.CPU_STATISTICS)).contains("nr_throttled 3");
-        assertThat(groups.text(PID, Fact.FREEZER)).isEqualTo("1");
+        assertThat(groups.number("abc", PID, Fact.MEMORY_USED)).hasValue(1_048_576);
+        assertThat(groups.number("abc", PID, Fact.MEMORY_LIMIT)).hasValue(-1);
+        assertThat(groups.number("abc", PID, Fact.CPU_QUOTA)).hasValue(20_000);
+        assertThat(groups.text("abc", PID, Fact.CPU_STATISTICS)).contains("nr_throttled 3");
+        assertThat(groups.text("abc", PID, Fact.FREEZER)).isEqualTo("1");
     }
 
     @Test
@@ -67,15 +67,23 @@ final class ControlGroupTest {
         file("proc/4711/cgroup", "0::/abc\n4:freezer:/abc\n");
         file("sys/freezer/abc/freezer.state", "THAWED\n");
         file("sys/abc/cgroup.freeze", "1\n");
-        assertThat(groups().text(PID, Fact.FREEZER)).isEqualTo("THAWED");
+        assertThat(groups().text("abc", PID, Fact.FREEZER)).isEqualTo("THAWED");
     }
 
     @Test
     void missingProcessOrFileGivesNoValue() throws IOException {
-        assertThat(groups().text(null, Fact.FREEZER)).isEmpty();
-        assertThat(groups().text(0L, Fact.FREEZER)).isEmpty();
-        assertThat(groups().text(PID, Fact.FREEZER)).as("no such process").isEmpty();
+        assertThat(groups().text("abc", null, Fact.FREEZER)).isEmpty();
+        assertThat(groups().text("abc", 0L, Fact.FREEZER)).isEmpty();
+        assertThat(groups().text("abc", PID, Fact.FREEZER)).as("no such process").isEmpty();
         file("proc/4711/cgroup", "0::/elsewhere\n");
-        assertThat(groups().number(PID, Fact.MEMORY_USED)).as("no such file").isEmpty();
+        assertThat(groups().number("abc", PID, Fact.MEMORY_USED)).as("no such file").isEmpty();
+    }
+
+    /** An engine in a virtual machine reports IDs that belong to other processes here. */
+    @Test
+    void groupOfAnotherProcessIsNotRead() throws IOException {
+        file("proc/4711/cgroup", "0::/user.slice\n");
+        file("sys/user.slice/memory.current", "1048576\n");
+        assertThat(groups().number("c0ffee5eed", PID, Fact.MEMORY_USED)).isEmpty();
     }
 }
