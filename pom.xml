@@ -35,6 +35,11 @@
     <!-- A fixed timestamp makes the jars reproducible, so images are rebuilt only when code changes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <errorprone.version>2.53.0</errorprone.version>
+    <!-- Turned off: style checks (names, summaries, nested imports), and the warning about arrays in records. The inner loops of the
+         checker use such records and never compare them. -->
+    <errorprone.off>-Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:BadImport:OFF -Xep:EnumOrdinal:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ArrayRecordComponent:OFF</errorprone.off>
+    <!-- Pattern of the tests that Error Prone skips. .ci/lint narrows it to those in .ci/exempt. -->
+    <errorprone.exempt>.*</errorprone.exempt>
     <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jackson.version>3.3.1</jackson.version>
@@ -299,14 +304,29 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${errorprone.off} -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${errorprone.off} -XepExcludedPaths:${errorprone.exempt} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
             <configuration>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- Turned off: style checks (names, summaries, nested imports), and the warning about arrays in records. The
-                     inner loops of the checker use such records and never compare them. -->
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/(src/test|generated-sources)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:BadImport:OFF -Xep:EnumOrdinal:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:ArrayRecordComponent:OFF</arg>
                 <!-- Passes Error Prone's JVM options to the compiler, which is a separate process if Maven runs on an older Java. -->
                 <arg>-J-XX:VMOptionsFile=${maven.multiModuleProjectDirectory}/.mvn/jvm.config</arg>
               </compilerArgs>

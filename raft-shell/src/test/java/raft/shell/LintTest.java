@@ -1,0 +1,84 @@
+package raft.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/** Runs {@code .ci/lint} in a small repository. */
+final class LintTest {
+    private static final String BAD_SHELL = "rm $1";
+    private static final String UNTYPED = "def twice(number):\n    return 2 * number\n";
+
+    @TempDir private Path clone;
+
+    @BeforeEach
+    void makeRepository() throws Exception {
+        assumeTrue(
+                "required".equals(System.getenv("RAFT_LINTERS"))
+                        || run("command -v shellcheck && command -v flake8 && command -v mypy")
+                                .endsWith("status 0"),
+                "needs shellcheck, flake8 and mypy");
+        write(".ci/exempt", ".ci/lint\nraft\nold\nold.py\nm/src/test/java/OldTest.java\n");
+        Files.copy(CommandRun.HOME.resolve(".ci/lint"), clone.resolve(".ci/lint"));
+        FakeMac.program(clone.resolve("old"), BAD_SHELL);
+        write("old.py", "import os\n" + UNTYPED);
+        write("m/src/test/untyped.py", UNTYPED);
+        run("git init -q");
+    }
+
+    @Test
+    void exemptFilesAndUntypedTestsPass() throws Exception {
+        assertThat(run("bash .ci/lint shell python")).isEqualTo("status 0");
+    }
+
+    @Test
+    void newScriptIsChecked() throws Exception {
+        FakeMac.program(clone.resolve("tools/new script"), BAD_SHELL);
+        assertThat(run("bash .ci/lint shell"))
+                .contains("tools/new script", "SC2086")
+                .endsWith("status 1");
+    }
+
+    @Test
+    void newPythonIsLintedAndOutsideTestsItNeedsTypes() throws Exception {
+        write("m/src/test/unused.py", "import os\n");
+        write("examples/new.py", UNTYPED);
+        assertThat(run("bash .ci/lint python"))
+                .contains(
+                        "unused.py:1:1: F401",
+                        "examples/new.py:1: error: Function is missing a type annotation")
+                .endsWith("status 1");
+    }
+
+    @Test
+    void errorProneSkipsOnlyExemptTests() throws Exception {
+        FakeMac.program(clone.resolve("raft"), "echo \"$*\" | sed 's/.*exempt=//'");
+        Pattern exempt =
+                Pattern.compile(run("bash .ci/lint java").lines().findFirst().orElseThrow());
+        assertThat("/lab/m/src/test/java/OldTest.java").matches(exempt);
+        assertThat("/lab/m/src/test/java/NewTest.java").doesNotMatch(exempt);
+    }
+
+    private void write(String file, String text) throws IOException {
+        Files.createDirectories(clone.resolve(file).getParent());
+        Files.writeString(clone.resolve(file), text);
+    }
+
+    private String run(String command) throws IOException {
+        Process process =
+                new ProcessBuilder("sh", "-c", command + "; printf 'status %s' $?")
+                        .directory(clone.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+}
