@@ -1,5 +1,6 @@
 # Runs the tests that take too long for each change. They compare the checker with a search that tries every order, on a million
 # random histories for each model. They also kill the lab at every stage of a run, and check that './raft clean' removes everything.
+# The job "platforms" tries the lab on Debian 13, current Docker and Podman.
 name: long-tests
 on:
   schedule:
@@ -31,3 +32,25 @@ jobs:
           name: test-reports
           path: "**/target/surefire-reports"
           retention-days: 60
+  platforms:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - name: Get mmdebstrap, and Debian's current archive keys
+        run: |
+          sudo apt-get update -q && sudo apt-get install -y -q mmdebstrap
+          docker run --rm debian:testing cat /usr/share/keyrings/debian-archive-keyring.pgp >/tmp/debian.gpg
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" KEYRING=/tmp/debian.gpg docker/platforms
+      - name: Keep the runs
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: platforms
+          path: target/platforms
+          retention-days: 14

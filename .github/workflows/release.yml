@@ -1,4 +1,4 @@
-# Publishes each tag as a release: the archive, the container image as a file for `docker load`, and their checksums.
+# Publishes each tag as a release: the archives, the container image as a file for `docker load`, and their checksums.
 name: release
 on:
   push:
@@ -6,7 +6,10 @@ on:
 permissions:
   contents: write
 jobs:
+  archives:
+    uses: ./.github/workflows/archives.yml
   release:
+    needs: archives
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
@@ -17,6 +20,12 @@ jobs:
           java-version: "25"
           cache: maven
       - run: docker/release --image
+      # The archives that were tried replace the one that the step above built.
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: archive-*
+          merge-multiple: true
+          path: target
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}
