@@ -50,6 +50,7 @@ static ssize_t (*real_writev)(int, const struct iovec *, int);
 static int (*real_fsync)(int);
 static int (*real_fdatasync)(int);
 static int (*real_ftruncate)(int, off_t);
+static int (*real_fstat)(int, struct stat *);
 
 static void begin(void) {
   real_write = dlsym(RTLD_NEXT, "write");
@@ -58,9 +59,17 @@ static void begin(void) {
   real_fsync = dlsym(RTLD_NEXT, "fsync");
   real_fdatasync = dlsym(RTLD_NEXT, "fdatasync");
   real_ftruncate = dlsym(RTLD_NEXT, "ftruncate64");
+  /* Skip the fstat of libfaketime. That library calls this one while it starts, and its fstat would wait for that start to end. */
+  real_fstat = dlsym(RTLD_NEXT, "fstat");
+  if (!real_fstat)
+    real_fstat = fstat; /* Before glibc 2.33, fstat is not a symbol of the library. */
   struct stat data;
-  int fd = open(CONTROL, O_RDWR | O_CLOEXEC);
-  if (fd < 0 || stat(DATA, &data) != 0)
+  int folder = open(DATA, O_PATH | O_CLOEXEC);
+  int found = folder >= 0 && real_fstat(folder, &data) == 0;
+  if (folder >= 0)
+    close(folder);
+  int fd = found ? open(CONTROL, O_RDWR | O_CLOEXEC) : -1;
+  if (fd < 0)
     return; /* Without a control file, all calls pass through unchanged. */
   void *at = mmap(0, WORDS * 8, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
   close(fd);
@@ -75,7 +84,7 @@ static void begin(void) {
 /* Whether this is a regular file on the node's data volume. */
 static int ours(int fd, struct stat *st) {
   pthread_once(&once, begin);
-  return control && fstat(fd, st) == 0 && S_ISREG(st->st_mode) && st->st_dev == data_device;
+  return control && real_fstat(fd, st) == 0 && S_ISREG(st->st_mode) && st->st_dev == data_device;
 }
 
 /* Returns the file's slot. An empty file counts as new: it may have the inode of a deleted file. */

@@ -434,7 +434,9 @@ public final class Doctor {
                 shell,
                 "libdisk",
                 false,
-                "LD_PRELOAD=/opt/faults/lib/libdisk.so date",
+                "timeout -s KILL 5 env"
+                        + " LD_PRELOAD=/opt/faults/lib/libfaketime.so.1:/opt/faults/lib/libdisk.so"
+                        + " date",
                 "disk faults",
                 "./raft clean --images; the next run rebuilds the image with libdisk");
     }
