@@ -94,7 +94,9 @@ final class NodeJavaContainersTest {
 
     @Test
     void doctorChecksTheSameImage() {
-        assertThat(Doctor.examine(DockerSettings.ofUser(), folder, said::add))
+        assertThat(
+                        Doctor.examine(
+                                DockerSettings.ofUser(), folder.resolve("stand-in.jar"), said::add))
                 .filteredOn(finding -> finding.name().equals("node-java"))
                 .singleElement()
                 .matches(finding -> finding.needed() && finding.state() == Doctor.State.OK);
