@@ -77,8 +77,8 @@ final class ComposeContainersTest {
                 CommandRun.results(
                         folder,
                         0,
-                        "--time-limit 3s --rate 15 --concurrency 5 --faults none --leader"
-                                + " http://{host}:81/status",
+                        "--workload register:cas=off --time-limit 8s --rate 15 --concurrency 5"
+                            + " --seed 1 --faults pause-leader --leader http://{host}:81/status",
                         "--compose=" + file,
                         "--client=" + EXAMPLE.resolve("client.py"));
 

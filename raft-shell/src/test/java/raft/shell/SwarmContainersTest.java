@@ -67,7 +67,9 @@ final class SwarmContainersTest {
     /** An engine that finds the machine's containerd uses it, and then starts no container. */
     @Test
     void enginesDoNotSeeTheContainerdOfTheMachine() throws Exception {
-        String pid = Files.readString(Path.of(URI.create(manager)).resolveSibling("pid")).strip();
+        String pid =
+                Files.readString(Path.of(URI.create(manager).getPath()).resolveSibling("pid"))
+                        .strip();
         assertThat(Path.of("/proc", pid, "mounts"))
                 .content()
                 .contains("tmpfs /run/containerd tmpfs");
