@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param words what happened, in full sentences
  * @param node the node that gave the wrong answer or broke the rule, or "" if it is unknown
  * @param fromNanos when the failure began, measured from the start of the run. For a broken rule,
- *     it equals {@code toNanos}
+ *     it equals {@code toNanos}, unless the rule is about the whole run
  */
 public record Failure(String rule, String words, String node, long fromNanos, long toNanos) {
     public String headline() {
@@ -65,7 +65,7 @@ public record Failure(String rule, String words, String node, long fromNanos, lo
                             (sentence < 0 ? words : words.substring(sentence + rule.length() + 2))
                                     + requirement(rule),
                             firstNamed(history.header().nodes(), words),
-                            nanos,
+                            rule.equals(Judgment.AVAILABILITY) ? 0 : nanos,
                             nanos));
         }
         return found;

@@ -350,8 +350,10 @@ public final class ReportPage {
         }
         out.append("<p class=\"noprint\"><button type=\"button\" data-failing>");
         out.append("Show it in the timeline</button></p>");
-        out.append("<h3 class=\"part\">What the cluster was doing</h3>");
-        list(out, context.surroundings());
+        if (failure.hasMoment()) {
+            out.append("<h3 class=\"part\">What the cluster was doing</h3>");
+            list(out, context.surroundings());
+        }
     }
 
     private String headline() {
