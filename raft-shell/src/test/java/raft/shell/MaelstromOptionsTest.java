@@ -113,6 +113,16 @@ final class MaelstromOptionsTest {
         return Scenario.members(ScenarioFile.read(scenario).options());
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.01", "10s"})
+    void intervalThatEarlierReleasesAcceptedStillWorks(String interval) {
+        test(
+                0,
+                "--bin ../examples/raft.py --time-limit 2 --seed 1 --faults none --nemesis-interval"
+                        + " "
+                        + interval);
+    }
+
     @Test
     void availabilityIsAViolationOnlyIfRequestsWereNotServed() {
         test(
@@ -160,7 +170,7 @@ final class MaelstromOptionsTest {
                     --availability 99        | write total, or a number from 0 to 1
                     --latency-dist normal    | EXPONENTIAL
                     --latency -1             | must not be negative
-                    --nemesis-interval 0     | must be at least
+                    --nemesis-interval 0     | must be more than 0
                     --test-count 0           | must be at least 1
                     --key-count 0            | a number from 1 to 1000
                     --nodes a,c1             | 'c1' cannot name a node

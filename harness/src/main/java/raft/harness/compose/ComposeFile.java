@@ -96,17 +96,8 @@ final class ComposeFile {
         }
     }
 
-    /**
-     * @param yaml the output of {@code compose config}
-     */
-    static ComposeFile parse(
-            String yaml, String file, List<String> services, @Nullable Integer port)
-            throws IOException {
-        ObjectNode tree = tree(yaml);
-        return new ComposeFile(tree, file, services, profiles(tree).keySet(), port);
-    }
-
-    private static ObjectNode tree(String yaml) {
+    /** Reads the output of {@code compose config}. */
+    static ObjectNode tree(String yaml) {
         Object read = new Load(LoadSettings.builder().build()).loadFromString(yaml);
         return JsonMapper.shared().valueToTree(read);
     }
@@ -127,7 +118,7 @@ final class ComposeFile {
     /**
      * @param enabled the services that need no profile, or whose profile is enabled
      */
-    private ComposeFile(
+    ComposeFile(
             ObjectNode tree,
             String file,
             List<String> services,

@@ -1,5 +1,6 @@
 package raft.harness.files;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Two operations that {@link Files} lacks. */
@@ -37,5 +39,14 @@ public final class FileTools {
         } catch (UncheckedIOException e) {
             throw new IOException(e);
         }
+    }
+
+    /** Finds a program in a list of folders, such as the value of PATH. */
+    public static Optional<Path> program(String name, String searchPath) {
+        return Stream.of(searchPath.split(File.pathSeparator))
+                .filter(folder -> !folder.isBlank())
+                .map(folder -> Path.of(folder, name))
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst();
     }
 }

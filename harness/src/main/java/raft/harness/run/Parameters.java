@@ -49,51 +49,6 @@ public record Parameters(
         List<String> versions,
         @Nullable Long faultIntervalMillis,
         @Nullable Double availability) {
-    /** Creates parameters with the usual pace of faults and no demand for availability. */
-    public Parameters(
-            String run,
-            String cluster,
-            String system,
-            @Nullable String image,
-            @Nullable String bin,
-            @Nullable String plantedBug,
-            int nodes,
-            String workload,
-            List<String> faults,
-            List<String> logFailures,
-            boolean selfTest,
-            @Nullable String planFile,
-            long timeMillis,
-            double rate,
-            int concurrency,
-            long operationTimeoutMillis,
-            long seed,
-            String repeat,
-            List<String> versions) {
-        this(
-                run,
-                cluster,
-                system,
-                image,
-                bin,
-                plantedBug,
-                nodes,
-                workload,
-                faults,
-                logFailures,
-                selfTest,
-                planFile,
-                timeMillis,
-                rate,
-                concurrency,
-                operationTimeoutMillis,
-                seed,
-                repeat,
-                versions,
-                null,
-                null);
-    }
-
     public Parameters {
         faults = List.copyOf(faults);
         logFailures = List.copyOf(logFailures);

@@ -415,40 +415,27 @@ public record SimOptions(
 
     /** Returns these options with another number of members. */
     public SimOptions withNodes(int count) {
-        return with(count, electionTimeoutNanos, chapter);
+        return with(count, electionTimeoutNanos, chapter, names);
     }
 
     /** Returns these options with another election timeout. */
     public SimOptions withElectionTimeout(long nanos) {
-        return with(nodeCount, nanos, chapter);
+        return with(nodeCount, nanos, chapter, names);
     }
 
     /** Returns these options with the rules of another chapter. */
     public SimOptions withChapter(int number) {
-        return with(nodeCount, electionTimeoutNanos, number);
+        return with(nodeCount, electionTimeoutNanos, number, names);
     }
 
     /** Returns these options with other names for the nodes. */
     public SimOptions withNames(List<String> members) {
         boolean usual = members.equals(Scenario.members(withNodes(members.size())));
-        return usual
-                ? this
-                : new SimOptions(
-                        seed,
-                        nodeCount,
-                        electionTimeoutNanos,
-                        heartbeatNanos,
-                        appendBytesMax,
-                        inflightAppendsMax,
-                        network,
-                        disk,
-                        process,
-                        upkeep,
-                        chapter,
-                        members);
+        return usual ? this : with(nodeCount, electionTimeoutNanos, chapter, members);
     }
 
-    private SimOptions with(int nodes, long timeoutNanos, int chapterNumber) {
+    private SimOptions with(
+            int nodes, long timeoutNanos, int chapterNumber, List<String> nodeNames) {
         return new SimOptions(
                 seed,
                 nodes,
@@ -461,7 +448,7 @@ public record SimOptions(
                 process,
                 upkeep,
                 chapterNumber,
-                names);
+                nodeNames);
     }
 
     /**

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 final class ComposeFileTest {
     /** An example file, as version 1 of Compose prints it. */
@@ -137,8 +138,12 @@ final class ComposeFileTest {
     @TempDir private Path folder;
 
     private ComposeFile read(String yaml) throws IOException {
-        return ComposeFile.parse(
-                yaml.replace("FOLDER", folder.toString()), "file.yml", List.of("db1"), null);
+        return new ComposeFile(
+                ComposeFile.tree(yaml.replace("FOLDER", folder.toString())),
+                "file.yml",
+                List.of("db1"),
+                Set.of(),
+                null);
     }
 
     @ParameterizedTest

@@ -90,7 +90,9 @@ final class EveryWorkloadContainersTest {
                         500,
                         11,
                         "",
-                        List.of());
+                        List.of(),
+                        null,
+                        null);
 
         Results results =
                 TestRun.run(

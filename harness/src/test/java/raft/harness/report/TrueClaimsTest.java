@@ -149,7 +149,9 @@ final class TrueClaimsTest {
                         1_000,
                         seed,
                         "",
-                        List.of());
+                        List.of(),
+                        null,
+                        null);
         return TestRun.run(
                 parameters,
                 FaultChoice.parse(faults),

@@ -75,7 +75,9 @@ final class TestRunTest {
                 1_000,
                 42,
                 "./raft test --seed 42",
-                List.of());
+                List.of(),
+                null,
+                null);
     }
 
     private Results run(FaultPlan plan, TestRun.ClusterStarter starter)

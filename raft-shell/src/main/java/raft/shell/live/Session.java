@@ -212,7 +212,9 @@ public final class Session implements AutoCloseable {
                         ShellWords.lab("shell -f ")
                                 + ShellWords.quoted(
                                         folder.path().resolve("session.raft").toString()),
-                        List.of("raft lab " + Home.VERSION, "java " + Runtime.version())));
+                        List.of("raft lab " + Home.VERSION, "java " + Runtime.version()),
+                        null,
+                        null));
         LiveCluster taken =
                 maker.make(
                         folder.path(),

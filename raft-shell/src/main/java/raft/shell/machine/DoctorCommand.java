@@ -10,13 +10,13 @@ import raft.harness.docker.Doctor.Finding;
 import raft.harness.docker.Doctor.State;
 import raft.harness.docker.engine.DockerSettings;
 import raft.harness.docker.engine.ProjectFolder;
+import raft.harness.files.FileTools;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.command.OutputForm;
 
 import tools.jackson.databind.json.JsonMapper;
 
-import java.io.File;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,11 +110,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
     /** Maven is needed only if something must be built. */
     static Finding maven(String searchPath, boolean built) {
-        return Stream.of(searchPath.split(File.pathSeparator))
-                .filter(folder -> !folder.isBlank())
-                .map(folder -> Path.of(folder, "mvn"))
-                .filter(Files::isExecutable)
-                .findFirst()
+        return FileTools.program("mvn", searchPath)
                 .map(mvn -> new Finding("maven", State.OK, !built, mvn.toString(), ""))
                 .orElseGet(
                         () ->
@@ -130,13 +126,8 @@ public final class DoctorCommand implements Callable<Integer> {
 
     /** A browser is needed only for tests of the reports. */
     static Finding browser(String searchPath) {
-        return Stream.of(searchPath.split(File.pathSeparator))
-                .filter(folder -> !folder.isBlank())
-                .flatMap(
-                        folder ->
-                                Stream.of("chromium", "chromium-browser", "google-chrome")
-                                        .map(name -> Path.of(folder, name)))
-                .filter(Files::isExecutable)
+        return Stream.of("chromium", "chromium-browser", "google-chrome")
+                .flatMap(name -> FileTools.program(name, searchPath).stream())
                 .findFirst()
                 .map(found -> new Finding("chromium", State.OK, false, found.toString(), ""))
                 .orElseGet(

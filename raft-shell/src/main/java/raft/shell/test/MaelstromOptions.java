@@ -10,6 +10,7 @@ import picocli.CommandLine.TypeConversionException;
 import raft.harness.files.UserText;
 import raft.harness.sim.SimOptions;
 import raft.harness.workload.Workloads;
+import raft.shell.command.DurationOption;
 import raft.shell.live.UsageException;
 
 import java.io.IOException;
@@ -25,7 +26,8 @@ import java.util.stream.Stream;
 
 /** Options of Maelstrom's test command, so that its command lines work unchanged. */
 final class MaelstromOptions {
-    private static final double INTERVAL_SECONDS_MIN = 0.05;
+    /** A shorter fault could not be proven. */
+    private static final long INTERVAL_MILLIS_MIN = 50;
 
     /** Arguments for the program. */
     @Parameters(arity = "0..*", hidden = true, paramLabel = "TEXT")
@@ -45,9 +47,9 @@ final class MaelstromOptions {
     @Option(names = "--nemesis", hidden = true)
     @Nullable String nemesis;
 
-    /** Seconds from the start of a fault to its end, and from there to the next fault. */
-    @Option(names = "--nemesis-interval", hidden = true)
-    @Nullable Double nemesisInterval;
+    /** Time from the start of a fault to its end, and from there to the next fault. */
+    @Option(names = "--nemesis-interval", hidden = true, converter = DurationOption.class)
+    @Nullable Duration nemesisInterval;
 
     /** Mean delay of the messages between nodes, in milliseconds. */
     @Option(names = "--latency", hidden = true)
@@ -128,8 +130,8 @@ final class MaelstromOptions {
         if (latencyMillis < 0) {
             return "--latency must not be negative";
         }
-        if (nemesisInterval != null && !(nemesisInterval >= INTERVAL_SECONDS_MIN)) {
-            return "--nemesis-interval must be at least " + INTERVAL_SECONDS_MIN + " (seconds)";
+        if (nemesisInterval != null && nemesisInterval.isZero()) {
+            return "--nemesis-interval must be more than 0";
         }
         for (String name : names) {
             if (!name.matches("\\w[\\w.-]*")
@@ -215,7 +217,9 @@ final class MaelstromOptions {
     }
 
     @Nullable Long intervalMillis() {
-        return nemesisInterval == null ? null : Math.round(Math.min(nemesisInterval, 1e6) * 1000);
+        return nemesisInterval == null
+                ? null
+                : Math.max(INTERVAL_MILLIS_MIN, nemesisInterval.toMillis());
     }
 
     /** Returns these options for the command that repeats a run. The keys are in its workload. */
@@ -227,7 +231,10 @@ final class MaelstromOptions {
                 names.isEmpty() ? nodes : String.join(",", names));
         ComposeOptions.add(words, "--latency", latencyMillis == 0 ? null : latencyMillis);
         ComposeOptions.add(words, "--latency-dist", distribution);
-        ComposeOptions.add(words, "--nemesis-interval", nemesisInterval);
+        ComposeOptions.add(
+                words,
+                "--nemesis-interval",
+                nemesisInterval == null ? null : DurationOption.words(nemesisInterval.toNanos()));
         ComposeOptions.add(words, "--availability", availability);
         return words;
     }

@@ -4,21 +4,20 @@ import com.github.dockerjava.api.model.AuthConfig;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.FileTools;
+
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Finds what {@code docker login} has saved, in a credential helper or in {@code config.json}. */
 final class Logins {
@@ -102,10 +101,7 @@ final class Logins {
     private static JsonNode ask(DockerSettings settings, String helper, String server)
             throws IOException {
         Path program =
-                Stream.of(settings.variable("PATH").split(File.pathSeparator))
-                        .map(folder -> Path.of(folder, helper))
-                        .filter(Files::isExecutable)
-                        .findFirst()
+                FileTools.program(helper, settings.variable("PATH"))
                         .orElseThrow(
                                 () ->
                                         new IOException(

@@ -1,11 +1,13 @@
 package raft.harness.sim.program;
 
-import java.io.File;
+import raft.harness.files.FileTools;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,11 +73,9 @@ public record Program(List<String> command) {
         }
         String path = System.getenv("PATH");
         if (!name.contains("/") && path != null) {
-            for (String folder : path.split(File.pathSeparator, -1)) {
-                Path found = Path.of(folder, name);
-                if (Files.isRegularFile(found) && Files.isExecutable(found)) {
-                    return absolute(found);
-                }
+            Optional<Path> found = FileTools.program(name, path);
+            if (found.isPresent()) {
+                return absolute(found.get());
             }
         }
         throw new IOException(
