@@ -3,7 +3,8 @@ ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 COPY faults /opt/faults
 RUN apt-get update \
- && apt-get install -y --no-install-recommends iptables iproute2 procps libfaketime tcc libc6-dev \
+ && apt-get install -y --no-install-recommends iptables iproute2 procps e2fsprogs mount gcc libc6-dev \
  && /opt/faults/make \
+ && apt-get purge -y --auto-remove gcc libc6-dev \
  && rm -rf /var/lib/apt/lists/*
 CMD ["sh", "-c", "trap 'exit 0' TERM INT; while :; do sleep 3600 & wait $!; done"]

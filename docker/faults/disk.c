@@ -50,7 +50,6 @@ static ssize_t (*real_writev)(int, const struct iovec *, int);
 static int (*real_fsync)(int);
 static int (*real_fdatasync)(int);
 static int (*real_ftruncate)(int, off_t);
-static int (*real_fstat)(int, struct stat *);
 
 static void begin(void) {
   real_write = dlsym(RTLD_NEXT, "write");
@@ -59,13 +58,9 @@ static void begin(void) {
   real_fsync = dlsym(RTLD_NEXT, "fsync");
   real_fdatasync = dlsym(RTLD_NEXT, "fdatasync");
   real_ftruncate = dlsym(RTLD_NEXT, "ftruncate64");
-  /* Skip the fstat of libfaketime. That library calls this one while it starts, and its fstat would wait for that start to end. */
-  real_fstat = dlsym(RTLD_NEXT, "fstat");
-  if (!real_fstat)
-    real_fstat = fstat; /* Before glibc 2.33, fstat is not a symbol of the library. */
   struct stat data;
   int folder = open(DATA, O_PATH | O_CLOEXEC);
-  int found = folder >= 0 && real_fstat(folder, &data) == 0;
+  int found = folder >= 0 && fstat(folder, &data) == 0;
   if (folder >= 0)
     close(folder);
   int fd = found ? open(CONTROL, O_RDWR | O_CLOEXEC) : -1;
@@ -84,7 +79,7 @@ static void begin(void) {
 /* Whether this is a regular file on the node's data volume. */
 static int ours(int fd, struct stat *st) {
   pthread_once(&once, begin);
-  return control && real_fstat(fd, st) == 0 && S_ISREG(st->st_mode) && st->st_dev == data_device;
+  return control && fstat(fd, st) == 0 && S_ISREG(st->st_mode) && st->st_dev == data_device;
 }
 
 /* Returns the file's slot. An empty file counts as new: it may have the inode of a deleted file. */
