@@ -6,6 +6,8 @@
     def write(node, key, value): ...
     def cas(node, key, old, new): ...    # optional; returns whether the key had the value `old`
     def status(node): ...                # optional; returns {"role": "leader", ...}
+    def members(node): ...               # optional, with add_member(node, other) and remove_member(node, other)
+    def transfer_leader(node, other): ...  # optional
 
     raftlab.serve()
 
@@ -31,6 +33,7 @@ os.dup2(2, 1)
 
 _NOT_SUPPORTED, _DID_NOT_HAPPEN, _MAY_HAVE_HAPPENED, _OTHER_VALUE = 10, 11, 13, 22
 _TIMEOUT_SECONDS = 2.0
+_ADMIN = ("members", "add_member", "remove_member", "transfer_leader")
 
 
 class NotLeader(Exception):
@@ -49,6 +52,7 @@ class Node:
     """The node that this client talks to."""
 
     def __init__(self, init: dict[str, Any]) -> None:
+        self.names: list[str] = init["node_ids"]
         self.name: str = init["node_id"]
         self.index: int = init["node_ids"].index(self.name)
         host, _, port = init["address"].rpartition(":")
@@ -165,9 +169,14 @@ def _error(code: int, text: str) -> dict[str, Any]:
 
 def _carry_out(function: Callable[..., Any], node: Node, request: dict[str, Any]) -> dict[str, Any]:
     kind = request["type"]
+    if kind in _ADMIN and "node" in request:
+        function(node, Node({"node_id": request["node"], "node_ids": node.names, "address": request["address"]}))
+        return {"type": kind + "_ok"}
     result = function(node, *(_text(request[field]) for field in ("key", "value", "from", "to") if field in request))
     if kind == "read":
         return {"type": "read_ok", "value": _value(result)}
+    if kind == "members":
+        return {"type": "members_ok", "members": list(result)}
     if kind == "status":
         return {**result, "type": "status_ok"}
     if kind == "cas" and not isinstance(result, bool):
@@ -200,7 +209,7 @@ def _answer(function: Callable[..., Any], node: Node, request: dict[str, Any], t
         return _error(_DID_NOT_HAPPEN if isinstance(error, NotLeader) or traffic.proves_unsent(error) else _MAY_HAVE_HAPPENED, words)
 
 
-def serve(**functions: Callable[..., Any]) -> None:
+def serve(**functions: Any) -> None:
     """Answers the lab's requests with these functions, or else with those of the main program."""
     known = functions or vars(sys.modules["__main__"])
     for name in ("read", "write"):
@@ -213,7 +222,8 @@ def serve(**functions: Callable[..., Any]) -> None:
         request = message["body"]
         if request["type"] == "init":
             node = Node(request)
-            answer: dict[str, Any] = {"type": "init_ok", "kit": True}
+            answer: dict[str, Any] = {"type": "init_ok", "kit": True, "admin": [name for name in _ADMIN if callable(known.get(name))],
+                                      "rejoins_empty": known.get("REJOINS_EMPTY") is True}
         elif callable(known.get(request["type"])):
             answer = _answer(known[request["type"]], node, request, traffic)
         else:

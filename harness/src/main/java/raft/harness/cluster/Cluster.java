@@ -129,6 +129,14 @@ public interface Cluster extends AutoCloseable {
         return List.of();
     }
 
+    /**
+     * Returns the members that are down for good after {@link #healAll}, because they refuse to run
+     * with damaged files.
+     */
+    default List<String> refusing() {
+        return List.of();
+    }
+
     /** Ends the cluster and removes everything that belongs to it. */
     @Override
     void close();

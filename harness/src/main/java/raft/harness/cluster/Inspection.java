@@ -36,4 +36,9 @@ public interface Inspection {
      */
     CompletableFuture<List<Transition>> transitions(
             Map<String, Transition> after, long timeoutMillis);
+
+    /** Returns whether the transitions are derived from samples of the nodes' status. */
+    default boolean isSampled() {
+        return false;
+    }
 }

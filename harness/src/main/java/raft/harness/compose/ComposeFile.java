@@ -9,6 +9,7 @@ import raft.harness.system.Deployment;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
@@ -371,7 +372,43 @@ final class ComposeFile {
      * @param copies folder for copies of mounted host files, so that services cannot change the
      *     originals
      */
-    String forRun(Deployment.Site site, Path copies) throws IOException {
+    String forRun(Deployment.Site site, Map<String, Deployment.Fitting> fittings, Path copies)
+            throws IOException {
+        ObjectNode file = forRun(site, copies);
+        fittings.forEach(
+                (name, fitting) -> {
+                    ObjectNode service = (ObjectNode) file.path("services").path(name);
+                    if (!fitting.command().isEmpty()) {
+                        service.remove("command");
+                        ArrayNode words = service.putArray("entrypoint");
+                        fitting.command().forEach(word -> words.add(word.replace("$", "$$")));
+                    }
+                    fitting.volumes()
+                            .forEach(
+                                    (path, volume) -> {
+                                        Mounts.replace(service, path, volume);
+                                        file.withObjectProperty("volumes")
+                                                .putObject(volume)
+                                                .put("external", true)
+                                                .put("name", volume);
+                                    });
+                });
+        return file.toPrettyString();
+    }
+
+    /** Returns a file for containers that are only created. No service waits for another. */
+    String draft(Deployment.Site site, Path copies) throws IOException {
+        ObjectNode file = forRun(site, copies);
+        file.path("services").forEach(service -> ((ObjectNode) service).remove("depends_on"));
+        return file.toPrettyString();
+    }
+
+    /** Gives each tested service a volume at this path, unless it mounts something there. */
+    void addVolume(String path) {
+        hosts.keySet().forEach(name -> Mounts.addVolume(service(name), path));
+    }
+
+    private ObjectNode forRun(Deployment.Site site, Path copies) throws IOException {
         ObjectNode file = tree.deepCopy();
         file.remove(List.of("name", "networks"));
         ObjectNode services = (ObjectNode) file.get("services");
@@ -423,6 +460,6 @@ final class ComposeFile {
                         site.labels());
             }
         }
-        return file.toPrettyString();
+        return file;
     }
 }

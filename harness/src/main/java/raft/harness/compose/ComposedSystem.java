@@ -2,6 +2,7 @@ package raft.harness.compose;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.FileTools;
 import raft.harness.program.ClientSystem;
 import raft.harness.program.UserClient;
 import raft.harness.system.Deployment;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The services of a Compose file, tested as they are. The user's client program forwards the
@@ -64,6 +67,11 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
         remarks = progress;
     }
 
+    /** Gives each tested service a volume at this path, unless it has one. */
+    public void keepsFilesIn(String path) {
+        file.addVolume(path);
+    }
+
     /** Returns the names of services that are not tested, but that the tested ones depend on. */
     public Set<String> helpers() {
         return file.helpers();
@@ -99,14 +107,36 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
     }
 
     @Override
-    public void start(Site site) throws IOException {
+    public Set<String> draft(Site site) throws IOException {
+        Path draft = Files.createTempDirectory(folder, "draft");
+        try {
+            compose(
+                    site,
+                    Files.writeString(draft.resolve("compose.json"), file.draft(site, draft)),
+                    "--no-start");
+        } finally {
+            FileTools.deleteTree(draft);
+        }
+        return Stream.concat(hosts().keySet().stream(), helpers().stream())
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public void start(Site site, Map<String, Fitting> fittings) throws IOException {
         if (!file.leftOut().isEmpty()) {
             remarks.accept(
                     "left out, because their profiles are not enabled: "
                             + String.join(", ", file.leftOut()));
         }
-        Path made = folder.resolve("compose.json");
-        Files.writeString(made, file.forRun(site, folder.resolve("mounts")));
+        compose(
+                site,
+                Files.writeString(
+                        folder.resolve("compose.json"),
+                        file.forRun(site, fittings, folder.resolve("mounts"))),
+                "-d");
+    }
+
+    private void compose(Site site, Path made, String option) throws IOException {
         String project = site.prefix().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
         Map<String, String> environment =
                 new HashMap<>(Map.of("DOCKER_HOST", site.engine().toString()));
@@ -117,7 +147,8 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
         try {
             String output =
                     compose.run(
-                            environment, List.of("-p", project, "-f", made.toString(), "up", "-d"));
+                            environment,
+                            List.of("-p", project, "-f", made.toString(), "up", option));
             assert output != null;
         } catch (IOException e) {
             throw new IOException("Compose could not start the services: " + e.getMessage(), e);

@@ -51,6 +51,29 @@ final class Mounts {
         }
     }
 
+    /** Mounts a volume at a path, in place of what was there. */
+    static void replace(ObjectNode service, String path, String volume) {
+        ArrayNode volumes = service.withArrayProperty("volumes");
+        volumes.removeIf(mount -> isAt(mount, path));
+        volumes.addObject()
+                .put("type", "volume")
+                .put("source", volume)
+                .put("target", path.replace("$", "$$"));
+    }
+
+    /** Mounts a new volume at a path, unless something is mounted there. */
+    static void addVolume(ObjectNode service, String path) {
+        ArrayNode volumes = service.withArrayProperty("volumes");
+        if (volumes.valueStream().noneMatch(mount -> isAt(mount, path))) {
+            volumes.addObject().put("type", "volume").put("target", path);
+        }
+    }
+
+    private static boolean isAt(JsonNode mount, String path) {
+        return Path.of(longForm(mount).path("target").asString("").replace("$$", "$"))
+                .equals(Path.of(path));
+    }
+
     /** Returns a mount in the long form. The short one is {@code [SOURCE:]TARGET[:OPTIONS]}. */
     private static ObjectNode longForm(JsonNode mount) {
         if (mount instanceof ObjectNode already) {

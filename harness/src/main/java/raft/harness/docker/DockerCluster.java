@@ -10,6 +10,8 @@ import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.docker.engine.Images;
 import raft.harness.docker.engine.Pod;
+import raft.harness.faults.Needs;
+import raft.harness.host.Equipment;
 import raft.harness.host.Forwarding;
 import raft.harness.host.HostCluster;
 import raft.harness.system.ImageSource;
@@ -27,7 +29,7 @@ public final class DockerCluster extends HostCluster {
     private final Containers containers;
 
     /**
-     * Starts a cluster and waits until every node answers.
+     * Starts a cluster whose clocks can be changed, and waits until every node answers.
      *
      * @param runFolder folder for the nodes' logs, {@code nodes/<id>/node.log}
      * @param progress receives one sentence about each step that takes time
@@ -37,7 +39,7 @@ public final class DockerCluster extends HostCluster {
     public static DockerCluster start(
             DockerOptions options, Path runFolder, Consumer<String> progress)
             throws EngineException {
-        return start(options, null, runFolder, progress);
+        return start(options, new Equipment(Needs.ALL.onlyClocks(), ""), null, runFolder, progress);
     }
 
     /**
@@ -45,6 +47,7 @@ public final class DockerCluster extends HostCluster {
      */
     public static DockerCluster start(
             DockerOptions options,
+            Equipment equipment,
             Forwarding.@Nullable Mode forwarding,
             Path runFolder,
             Consumer<String> progress)
@@ -54,11 +57,11 @@ public final class DockerCluster extends HostCluster {
         try {
             Cleaner.cleanStale(engine).forEach(progress);
             Images.Ready images = Images.ensure(engine, options.system().image(), progress);
-            containers = new Containers(engine, options, images, runFolder);
+            containers = new Containers(engine, options, equipment.needs(), images, runFolder);
             try (var _ = new SlowStep("starting the containers", progress)) {
                 containers.start();
             }
-            DockerCluster cluster = new DockerCluster(containers, options, forwarding);
+            DockerCluster cluster = new DockerCluster(containers, options, equipment, forwarding);
             cluster.awaitStart(progress);
             return cluster;
         } catch (IOException | RuntimeException e) {
@@ -83,10 +86,13 @@ public final class DockerCluster extends HostCluster {
     }
 
     private DockerCluster(
-            Containers containers, DockerOptions options, Forwarding.@Nullable Mode forwarding)
+            Containers containers,
+            DockerOptions options,
+            Equipment equipment,
+            Forwarding.@Nullable Mode forwarding)
             throws IOException {
         super(
-                new PodHosts(containers, options),
+                new PodHosts(containers),
                 new Settings(
                         options.system(),
                         options.credentials(),
@@ -96,7 +102,8 @@ public final class DockerCluster extends HostCluster {
                                 : options.system().image() instanceof ImageSource.Deployed
                                         ? Presence.ACCEPTS
                                         : Presence.STATUS_PORT,
-                        forwarding));
+                        forwarding,
+                        equipment.files()));
         this.containers = containers;
     }
 

@@ -14,7 +14,9 @@ import raft.harness.docker.engine.DockerSettings;
 import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.EngineAddress;
 import raft.harness.docker.engine.EngineException;
+import raft.harness.docker.engine.Errands;
 import raft.harness.docker.engine.Images;
+import raft.harness.docker.engine.LoopVolumes;
 import raft.harness.docker.engine.Owner;
 import raft.harness.docker.engine.PodShell;
 import raft.harness.host.PacketRules;
@@ -57,6 +59,7 @@ public final class Doctor {
                     "cls_u32",
                     "faketime",
                     "libdisk",
+                    "power",
                     "freezer");
 
     private final List<Finding> findings = new ArrayList<>();
@@ -360,6 +363,7 @@ public final class Doctor {
             try (PodShell shell = new PodShell(engine, name)) {
                 tools(shell);
             }
+            power(engine, image, run);
             ipv6(docker, run);
             freezer(docker, name);
         } finally {
@@ -427,19 +431,44 @@ public final class Doctor {
                 shell,
                 "faketime",
                 false,
-                "now=$(date +%s); then=$(LD_PRELOAD=/opt/faults/lib/libfaketime.so.1"
-                        + " FAKETIME=+1000s date +%s); test $((then - now)) -ge 990",
-                "clock faults",
-                "./raft clean --images; the next run rebuilds the image with libfaketime");
+                "cd /run && echo 1 1000000 100 0 0 0 >wanted && now=$(date +%s) &&"
+                    + " then=$(/opt/faults/lib/launcher . clocks,syncs date +%s) && { ! cat problem"
+                    + " 2>/dev/null; } && test $((then - now)) -ge 990",
+                "clock faults, and slow or failing syncs",
+                "allow ptrace and seccomp in containers; otherwise these faults are skipped");
         trial(
                 shell,
                 "libdisk",
                 false,
-                "timeout -s KILL 5 env"
-                        + " LD_PRELOAD=/opt/faults/lib/libfaketime.so.1:/opt/faults/lib/libdisk.so"
-                        + " date",
-                "disk faults",
+                "timeout -s KILL 5 env" + " LD_PRELOAD=/opt/faults/lib/libdisk.so" + " date",
+                "disk faults of our own node",
                 "./raft clean --images; the next run rebuilds the image with libdisk");
+    }
+
+    /** Tries to make and mount a volume whose power can be cut. */
+    private void power(Engine engine, String image, String run) {
+        Map<String, String> labels = Owner.here(run).labels();
+        Errands errands = new Errands(engine, image, labels);
+        String problem;
+        try (LoopVolumes loops = new LoopVolumes(engine, errands, labels)) {
+            String volume = "raftlab-" + run + "-files";
+            problem = loops.create(volume);
+            if (problem.isEmpty()) {
+                var _ = errands.run(List.of("true"), Map.of("/files", volume));
+            }
+        } catch (IOException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        add(
+                "power",
+                problem.isEmpty() ? State.OK : State.MISSING,
+                false,
+                "power loss for any store: "
+                        + (problem.isEmpty() ? "works in a container" : problem),
+                problem.isEmpty()
+                        ? ""
+                        : "modprobe loop, and use an engine that runs as root; otherwise this fault"
+                                + " is skipped");
     }
 
     /** Tries to create a network with both IPv4 and IPv6. */

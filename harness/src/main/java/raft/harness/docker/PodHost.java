@@ -30,15 +30,10 @@ final class PodHost implements NodeHost, NodeControl {
     private final Quotas quotas;
     private @Nullable Shell watching;
 
-    PodHost(Containers containers, Pod pod, boolean hasSmallVolume) {
+    PodHost(Containers containers, Pod pod) {
         this.engine = containers.engine();
         this.pod = pod;
-        this.instruments =
-                new Instruments(
-                        pod.controlled(),
-                        Containers.FILES,
-                        pod.controlled() ? "wal-*.log" : "",
-                        hasSmallVolume);
+        this.instruments = containers.instruments(pod);
         this.quotas = new Quotas(engine, pod, containers.memoryBytes(pod));
     }
 

@@ -1,7 +1,6 @@
 package raft.harness.docker;
 
 import raft.harness.docker.engine.Containers;
-import raft.harness.docker.engine.DockerOptions;
 import raft.harness.host.Hosts;
 import raft.harness.host.NodeHost;
 
@@ -13,11 +12,11 @@ final class PodHosts implements Hosts {
     private final Containers containers;
     private final List<NodeHost> all;
 
-    PodHosts(Containers containers, DockerOptions options) {
+    PodHosts(Containers containers) {
         this.containers = containers;
         this.all =
                 containers.pods().stream()
-                        .<NodeHost>map(pod -> new PodHost(containers, pod, options.dataBytes() > 0))
+                        .<NodeHost>map(pod -> new PodHost(containers, pod))
                         .toList();
     }
 

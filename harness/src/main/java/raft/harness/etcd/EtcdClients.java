@@ -7,6 +7,7 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.cluster.StoredText;
+import raft.harness.system.Operator;
 import raft.harness.system.SystemClients;
 
 import tools.jackson.core.JacksonException;
@@ -61,6 +62,7 @@ final class EtcdClients implements SystemClients {
                     .version(HttpClient.Version.HTTP_1_1)
                     .connectTimeout(Duration.ofSeconds(2))
                     .build();
+    private final Operator operator;
     private volatile boolean closed;
 
     /** The request for an operation: path and body. */
@@ -77,6 +79,18 @@ final class EtcdClients implements SystemClients {
             Map<String, InetSocketAddress> nodes,
             boolean serializableReads,
             Consumer<Completion> sink) {
+        this(nodes, Map.of(), serializableReads, sink);
+    }
+
+    /**
+     * @param peerUrls by node; empty for a store without etcd's administrative requests
+     */
+    EtcdClients(
+            Map<String, InetSocketAddress> nodes,
+            Map<String, String> peerUrls,
+            boolean serializableReads,
+            Consumer<Completion> sink) {
+        this.operator = new EtcdOperator(http, nodes, peerUrls);
         this.nodes = Map.copyOf(nodes);
         this.serializableReads = serializableReads;
         this.sink = sink;
@@ -123,6 +137,11 @@ final class EtcdClients implements SystemClients {
                                     return node;
                                 });
         assert ending != null;
+    }
+
+    @Override
+    public Operator operator() {
+        return operator;
     }
 
     private Call call(Invocation invocation) {

@@ -35,14 +35,19 @@ import java.util.stream.Collectors;
  *
  * <p>The option {@code reads} is {@code linearizable} (the default) or {@code serializable}. A
  * member answers serializable reads from its own data, without asking the others. During a
- * partition such reads can be stale, which the lab reports as a violation.
+ * partition such reads can be stale, which the lab reports as a violation. {@code fsync=off} starts
+ * etcd with {@code --unsafe-no-fsync}, and {@code version} names a release to use in place of
+ * Debian's.
  */
 public final class EtcdSystem implements SystemUnderTest {
     static final Set<String> FUNCTIONS = Set.of("read", "write", "cas", "delete");
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final Path definition;
+    private final Map<String, String> peerUrls = new ConcurrentHashMap<>();
     private boolean serializableReads;
+    private boolean syncs = true;
+    private String wantedVersion = "";
     private volatile String version = "";
 
     /** Member ID to node name, collected from the members' own answers. */
@@ -70,17 +75,28 @@ public final class EtcdSystem implements SystemUnderTest {
     public void configure(Map<String, String> options) {
         options.forEach(
                 (name, value) -> {
-                    if (!name.equals("reads")
-                            || !Set.of("linearizable", "serializable").contains(value)) {
-                        throw noOption(name, value, "reads=linearizable or reads=serializable");
+                    if (name.equals("reads") && value.matches("linearizable|serializable")) {
+                        serializableReads = value.equals("serializable");
+                    } else if (name.equals("fsync") && value.matches("on|off")) {
+                        syncs = value.equals("on");
+                    } else if (name.equals("version") && value.matches("3\\.[0-9]+\\.[0-9]+")) {
+                        wantedVersion = value;
+                    } else {
+                        throw noOption(
+                                name,
+                                value,
+                                "reads=linearizable or reads=serializable, fsync=off, or"
+                                        + " version=3.4.16");
                     }
-                    serializableReads = value.equals("serializable");
                 });
     }
 
     @Override
     public ImageSource image() {
-        return new ImageSource.Folder("raftlab/etcd", definition);
+        return new ImageSource.Folder(
+                "raftlab/etcd",
+                definition,
+                wantedVersion.isEmpty() ? Map.of() : Map.of("ETCD_VERSION", wantedVersion));
     }
 
     @Override
@@ -93,8 +109,16 @@ public final class EtcdSystem implements SystemUnderTest {
         // queue behind client connections.
         String clientUrls =
                 url("0.0.0.0", Placement.CLIENT_PORT) + "," + url("0.0.0.0", Placement.STATUS_PORT);
+        peerUrls.put(placement.node(), url(placement.address(), Placement.PEER_PORT));
         return new Start(
                 List.of(
+                        "sh",
+                        "-c",
+                        "state=new; [ ! -e "
+                                + Placement.DATA_FOLDER
+                                + "/.joins ] || state=existing; exec \"$0\" \"$@\""
+                                + " --initial-cluster-state=$state"
+                                + (syncs ? "" : " --unsafe-no-fsync"),
                         "/usr/bin/etcd",
                         "--name=" + placement.node(),
                         "--data-dir=" + Placement.DATA_FOLDER + "/etcd",
@@ -106,7 +130,6 @@ public final class EtcdSystem implements SystemUnderTest {
                                 + url(placement.address(), Placement.CLIENT_PORT),
                         "--initial-cluster=" + peers,
                         "--initial-cluster-token=" + placement.clusterId(),
-                        "--initial-cluster-state=new",
                         "--logger=zap"),
                 Map.of());
     }
@@ -120,7 +143,7 @@ public final class EtcdSystem implements SystemUnderTest {
             Map<String, InetSocketAddress> nodes,
             LongSupplier nowNanos,
             Consumer<Completion> sink) {
-        return new EtcdClients(nodes, serializableReads, sink);
+        return new EtcdClients(nodes, peerUrls, serializableReads, sink);
     }
 
     @Override

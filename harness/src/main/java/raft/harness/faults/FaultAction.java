@@ -13,6 +13,10 @@ import java.util.stream.Collectors;
  * time, even on the same node or link. Healing one leaves the others active.
  */
 public sealed interface FaultAction {
+    /** Why our own node gets no {@link CutFile} and no {@link OldFile}. */
+    String ONLY_OTHER_STORES =
+            "this fault is for other stores; use disk-log-end or disk-log-missing";
+
     /** Returns the nodes that may lose data which was on their disk. */
     default List<String> nodesThatForget() {
         return switch (this) {
@@ -285,7 +289,7 @@ public sealed interface FaultAction {
 
     /**
      * Makes all clocks of a node run at another rate, including those that measure timeouts and
-     * leases. The cluster may have to restart the node for this.
+     * leases.
      *
      * @param ratePercent rate in percent of the true rate, 50 to 200
      */
@@ -325,6 +329,36 @@ public sealed interface FaultAction {
      * now.
      */
     sealed interface LogDamage extends Disk {}
+
+    /** Makes syncs slow, or makes them fail. */
+    sealed interface OfSyncs extends Disk {}
+
+    /** Kills each node, cuts the end off one of its files, and starts it again. */
+    record CutFile(List<String> nodes, int bytes) implements LogDamage {
+        public CutFile {
+            nodes = List.copyOf(nodes);
+        }
+
+        @Override
+        public String toString() {
+            return "shorten a file by " + bytes + " bytes on " + nodes;
+        }
+    }
+
+    /**
+     * Copies the files of each node, kills it a little later, puts a copy back, and starts it
+     * again.
+     */
+    record OldFile(List<String> nodes) implements LogDamage {
+        public OldFile {
+            nodes = List.copyOf(nodes);
+        }
+
+        @Override
+        public String toString() {
+            return "put back an older copy of a file on " + nodes;
+        }
+    }
 
     /**
      * Kills each node, flips one bit in an old part of its log, and starts it again. Healed by
@@ -416,7 +450,7 @@ public sealed interface FaultAction {
     /**
      * @param syncMillis extra time that every sync takes
      */
-    record SlowDisk(List<String> nodes, int syncMillis) implements Disk {
+    record SlowDisk(List<String> nodes, int syncMillis) implements OfSyncs {
         public SlowDisk {
             nodes = List.copyOf(nodes);
         }
@@ -431,7 +465,7 @@ public sealed interface FaultAction {
      * Makes writes and syncs fail with EIO. Healed by repairing the disk and starting nodes that
      * are not running.
      */
-    record DiskErrors(List<String> nodes) implements Disk {
+    record DiskErrors(List<String> nodes) implements OfSyncs {
         public DiskErrors {
             nodes = List.copyOf(nodes);
         }
@@ -447,7 +481,7 @@ public sealed interface FaultAction {
      * lost. As on Linux, later syncs succeed although the data is gone. A correct node therefore
      * stops instead of retrying. Healed by starting nodes that are not running.
      */
-    record FailedSync(List<String> nodes) implements Disk {
+    record FailedSync(List<String> nodes) implements OfSyncs {
         public FailedSync {
             nodes = List.copyOf(nodes);
         }
@@ -565,5 +599,18 @@ public sealed interface FaultAction {
 
     private static List<Link> sorted(List<Link> links) {
         return links.stream().sorted().distinct().toList();
+    }
+
+    /**
+     * Like {@link #nodesThatForget}, for a store whose status is only sampled. A term that it has
+     * reported for a while counts as saved, which is wrong if its syncs hang or fail. A removed
+     * node may return without its data.
+     */
+    default List<String> nodesThatSeemToForget() {
+        return switch (this) {
+            case OfSyncs syncs -> syncs.nodes();
+            case RemoveVoter(String node) -> List.of(node);
+            default -> nodesThatForget();
+        };
     }
 }

@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  * @param requests in the order of the command line
  */
 public record FaultChoice(List<Request> requests) {
+    /** After a name in {@code --faults}: inject this only where it is possible. */
+    public static final String OPTIONAL = "?";
+
     public static final FaultChoice NONE = new FaultChoice(List.of());
     public static final FaultChoice USUAL = of(Family.USUAL);
 
@@ -146,6 +149,11 @@ public record FaultChoice(List<Request> requests) {
     }
 
     private static List<Request> requested(String word) {
+        if (word.length() > 1 && word.endsWith(OPTIONAL)) {
+            return requested(word.substring(0, word.length() - 1)).stream()
+                    .map(one -> new Request(one.label(), one.kinds(), one.recipes(), false))
+                    .toList();
+        }
         if (word.equals("none")) {
             return List.of();
         }

@@ -111,9 +111,6 @@ public enum FaultKind {
             Among.JUMP,
             (among, number) -> new FaultAction.ClockJump(among.first(), number)),
     CLOCK_STROBE(Family.CLOCK, Target.LEADER, Among.STROBE, Among::strobe),
-    /**
-     * Changes a clock's speed. In Docker, injecting and healing this fault both restart the node.
-     */
     CLOCK_DRIFT(
             Family.CLOCK,
             Target.LEADER,
@@ -239,7 +236,17 @@ public enum FaultKind {
             among -> new FaultAction.TransferLeadership(among.second())),
     RAFT_SNAPSHOT(Family.RAFT, Target.ANY, among -> new FaultAction.TakeSnapshot(among.voters())),
     RAFT_ELECTION(
-            Family.RAFT, Target.LEADER, among -> new FaultAction.StartElection(among.second()));
+            Family.RAFT, Target.LEADER, among -> new FaultAction.StartElection(among.second())),
+
+    // ---- Files of other stores. These come last, because a seed picks a kind by its position.
+    // ----
+    DISK_FILE_CUT(
+            Family.DISK,
+            Target.ANY,
+            Parameter.of("cutBytes", 1, 1 << 30, 300, 7, 4_096),
+            (among, number) -> new FaultAction.CutFile(among.first(), Math.toIntExact(number))),
+    /** A node alone cannot notice this, so few stores promise to survive it. */
+    DISK_FILE_OLD(Family.DISK, Target.ANY, true, among -> new FaultAction.OldFile(among.first()));
 
     /** Groups of faults that users name on the command line. */
     public enum Family {
@@ -329,6 +336,11 @@ public enum FaultKind {
         }
         Long number = parameters.get(parameter.name());
         return decision.apply(among, number == null ? parameter.usual() : number);
+    }
+
+    /** Returns what this kind does to a cluster of five nodes. */
+    FaultAction example() {
+        return resolve(ANY_NODES, null);
     }
 
     /** Whether this kind affects links, changes the voters or transfers leadership. */
@@ -471,7 +483,7 @@ public enum FaultKind {
     public static Map<FaultKind, String> impossible(Function<FaultAction, String> reason) {
         Map<FaultKind, String> impossible = new EnumMap<>(FaultKind.class);
         for (FaultKind kind : values()) {
-            String why = reason.apply(kind.resolve(ANY_NODES, null));
+            String why = reason.apply(kind.example());
             if (!why.isEmpty()) {
                 impossible.put(kind, why);
             }

@@ -20,8 +20,11 @@ import raft.harness.system.SystemUnderTest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -42,13 +45,15 @@ public abstract class HostCluster extends ObservedCluster {
      * @param startupTimeoutMillis how long a node may take from its start to its first answer
      * @param presence how the lab sees that a node is up
      * @param forwarding null if the nodes need no forwarded ports
+     * @param damagedFiles see {@link Equipment#files}
      */
     public record Settings(
             SystemUnderTest system,
             @Nullable Credentials credentials,
             long startupTimeoutMillis,
             Presence presence,
-            Forwarding.@Nullable Mode forwarding) {}
+            Forwarding.@Nullable Mode forwarding,
+            String damagedFiles) {}
 
     /** What shows that a node is up. */
     public enum Presence {
@@ -130,7 +135,7 @@ public abstract class HostCluster extends ObservedCluster {
         this.names = all.stream().filter(node -> !hosts.isSpare(node)).toList();
         this.spares = all.stream().filter(hosts::isSpare).toList();
         try {
-            this.injector = new Injector(hosts, names, statuses, settings);
+            this.injector = new Injector(hosts, names, statuses, clients::operator, settings);
         } catch (IOException e) {
             throw new IOException("a node's shell does not work: " + e.getMessage(), e);
         }
@@ -144,9 +149,40 @@ public abstract class HostCluster extends ObservedCluster {
     protected final void awaitStart(Consumer<String> progress) throws IOException {
         try (var _ = new SlowStep("waiting until every node answers", progress)) {
             awaitNodes(settings.startupTimeoutMillis, progress);
+            flushDisks();
         } catch (IOException | RuntimeException e) {
             closeClients();
             throw e;
+        }
+    }
+
+    /**
+     * A power loss must hit a cluster that has been set up, as one would be that has run for a
+     * minute.
+     */
+    private void flushDisks() throws IOException {
+        List<Future<@Nullable Void>> flushes =
+                hosts.all().stream()
+                        .map(host -> host.instruments().power().value())
+                        .filter(Objects::nonNull)
+                        .map(
+                                power ->
+                                        hosts.workers()
+                                                .<@Nullable Void>submit(
+                                                        () -> {
+                                                            power.flush();
+                                                            return null;
+                                                        }))
+                        .toList();
+        try {
+            for (Future<@Nullable Void> flush : flushes) {
+                flush.get();
+            }
+        } catch (ExecutionException e) {
+            throw new IOException(Failures.rootMessage(e), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while the nodes started", e);
         }
     }
 
@@ -312,6 +348,11 @@ public abstract class HostCluster extends ObservedCluster {
     @Override
     public List<Exit> exits() {
         return injector.exits();
+    }
+
+    @Override
+    public List<String> refusing() {
+        return injector.refusing();
     }
 
     @Override

@@ -7,7 +7,6 @@ import raft.harness.faults.ActiveFault;
 import raft.harness.faults.DamagedLogs;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
-import raft.harness.faults.FaultKind.Family;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
@@ -16,8 +15,8 @@ import raft.harness.faults.View;
 import raft.harness.protocol.Administration;
 import raft.harness.protocol.ProtocolSystem;
 import raft.harness.protocol.StatusProbe;
+import raft.harness.system.Operator;
 import raft.harness.system.Placement;
-import raft.harness.system.SystemUnderTest;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -45,9 +44,9 @@ import java.util.function.Supplier;
 /**
  * Injects and heals faults in one cluster. It passes each action to the class that implements it.
  *
- * <p>Faults run in lanes: one for the network, one for clocks, one for administrative requests, and
- * one for each node. Faults in the same lane run one after another; different lanes do not delay
- * each other.
+ * <p>Faults run in lanes: one for the network, one for administrative requests, and two for each
+ * node, of which one is for its clocks. Faults in the same lane run one after another; different
+ * lanes do not delay each other.
  */
 final class Injector implements AutoCloseable {
     private static final FaultOutcome NOTHING_LEFT =
@@ -58,23 +57,20 @@ final class Injector implements AutoCloseable {
     /** How long the other nodes may take to repair a damaged log. */
     private static final long REPAIR_MILLIS = 10_000;
 
-    private final SystemUnderTest system;
     private final List<String> members;
     private final Cuts cuts;
     private final Shaping shaping;
     private final PacketQueues packetQueues;
-    private final Clocks clocks;
+    private final Obstacles obstacles;
+    private final Operations operations;
     private final Administration administration;
     private final StatusProbe statuses;
     private final DamagedLogs damagedLogs;
-    private final boolean rateIsPossible;
-    private final boolean queuesArePossible;
-    private final String whyNoQueues;
     private final boolean controlled;
     private final boolean smallVolumes;
     private final boolean administrable;
     private final Lane network = new Lane("faults-network");
-    private final Lane time = new Lane("faults-clocks");
+
     private final Lane requests = new Lane("faults-requests");
     private final SortedMap<String, Node> nodes = new TreeMap<>();
 
@@ -94,7 +90,14 @@ final class Injector implements AutoCloseable {
                     Thread.ofPlatform().name("faults-timer").daemon(true).factory());
 
     private record Node(
-            NodeHost host, NodeProcess process, Disks disks, @Nullable Limits limits, Lane lane) {
+            NodeHost host,
+            NodeProcess process,
+            Disks disks,
+            DamagedFiles files,
+            Launched launched,
+            @Nullable Limits limits,
+            Lane lane,
+            Lane time) {
         Limits quotas() {
             return Objects.requireNonNull(limits);
         }
@@ -108,27 +111,31 @@ final class Injector implements AutoCloseable {
      * @param members the initial members; all other hosts are spare nodes
      * @throws IOException if a node's shell does not work
      */
-    Injector(Hosts all, List<String> members, StatusProbe statuses, HostCluster.Settings options)
+    Injector(
+            Hosts all,
+            List<String> members,
+            StatusProbe statuses,
+            Supplier<Operator> operator,
+            HostCluster.Settings options)
             throws IOException {
         List<NodeHost> hosts = all.all();
-        this.system = options.system();
+
         this.members = List.copyOf(members);
-        this.controlled = hosts.stream().allMatch(host -> host.instruments().hasLibraries());
+        this.controlled = hosts.stream().allMatch(host -> host.instruments().hasLibrary());
         this.smallVolumes = hosts.stream().allMatch(host -> host.instruments().hasSmallVolume());
-        this.administrable = system instanceof ProtocolSystem;
+        this.administrable = options.system() instanceof ProtocolSystem;
         this.cuts = new Cuts(hosts, all.workers());
-        Shell anyShell = hosts.iterator().next().shell();
-        this.rateIsPossible = Shaping.isPossible(anyShell);
+        this.obstacles = new Obstacles(all, options.system(), operator);
         this.shaping = new Shaping(hosts);
-        this.queuesArePossible = PacketQueues.isPossible(anyShell);
-        this.whyNoQueues =
-                all.whyNoPacketProgram().isEmpty()
-                        ? PacketQueues.NO_QUEUE
-                        : all.whyNoPacketProgram();
         this.packetQueues = new PacketQueues(hosts, all.workers());
-        this.clocks = new Clocks(hosts, statuses);
+        this.operations = new Operations(operator, statuses, new Returns());
         this.statuses = statuses;
-        this.damagedLogs = new DamagedLogs(name -> statuses.isRepaired(name, STATUS_MILLIS));
+        this.damagedLogs =
+                new DamagedLogs(
+                        name ->
+                                controlled
+                                        ? statuses.isRepaired(name, STATUS_MILLIS)
+                                        : node(name).files.isIntact());
         Map<String, String> peers = new TreeMap<>();
         hosts.forEach(host -> peers.put(host.node(), host.address() + ":" + Placement.PEER_PORT));
         this.administration =
@@ -139,26 +146,37 @@ final class Injector implements AutoCloseable {
                         members,
                         statuses);
         for (NodeHost host : hosts) {
-            NodeProcess process = new NodeProcess(host, statuses, options.startupTimeoutMillis());
+            NodeProcess process =
+                    new NodeProcess(
+                            host,
+                            statuses,
+                            options.startupTimeoutMillis(),
+                            () -> isEndangered(host.node()));
             nodes.put(
                     host.node(),
                     new Node(
                             host,
                             process,
                             new Disks(host, process),
+                            new DamagedFiles(host, process, options.damagedFiles()),
+                            new Launched(host),
                             host.process().limits(),
-                            new Lane("faults-" + host.node())));
+                            new Lane("faults-" + host.node()),
+                            new Lane("clocks-" + host.node())));
         }
         cuts.findSecondFamily();
     }
 
     public CompletableFuture<FaultOutcome> inject(ActiveFault fault) {
-        String impossible = impossible(fault.action());
+        String impossible = obstacles.to(fault.action());
         if (!impossible.isEmpty()) {
             return CompletableFuture.completedFuture(Findings.of(Status.SKIPPED, impossible));
         }
         long id = fault.id();
-        mayEnd(fault.action()).forEach(name -> dangers.add(new Danger(id, name)));
+        for (String name : mayEnd(fault.action())) {
+            dangers.add(new Danger(id, name));
+            node(name).process.provoke();
+        }
         return switch (fault.action()) {
             case FaultAction.Cut(var links) -> network.submit(() -> cuts.cut(id, links));
             case FaultAction.Flap(var links, long period) -> flap(id, links, period);
@@ -171,12 +189,23 @@ final class Injector implements AutoCloseable {
             case FaultAction.Stop(var names) -> onEach(names, n -> n.process.stop(id));
             case FaultAction.Pause(var names) -> onEach(names, n -> n.process.pause(id));
             case FaultAction.RollingRestart(var names) -> roll(id, names);
-            case FaultAction.ClockJump(var names, long offset) ->
-                    time.submit(() -> clocks.jump(id, names, offset));
-            case FaultAction.ClockStrobe(var names, long offset, long period) ->
-                    strobe(id, names, offset, period);
-            case FaultAction.ClockDrift(var names, int percent) -> drift(id, names, percent);
-            case FaultAction.ClockReset(var names) -> time.submit(() -> clocks.reset(names));
+            case FaultAction.ClockStrobe strobe -> strobe(id, strobe);
+            case FaultAction.Clock clock -> onClocks(clock, n -> n.launched.inject(id, clock));
+            case FaultAction.LogDamage damage when !controlled ->
+                    damageLogs(damage.nodes(), n -> n.files.damage(id, damage));
+            case FaultAction.LostWrites lost when !controlled ->
+                    onEach(
+                            lost.nodes(),
+                            n -> n.process.losePower(id, n.host.instruments().power().get()));
+            case FaultAction.OfSyncs syncs when !controlled ->
+                    onEach(syncs.nodes(), n -> n.launched.inject(id, syncs));
+            case FaultAction.RemoveVoter(String name) when !administrable -> removeMember(id, name);
+            case FaultAction.ReplaceVoter(String name) when !administrable ->
+                    removeMember(id, name);
+            case FaultAction.TransferLeadership(String to) when !administrable ->
+                    requests.submit(() -> operations.transfer(to));
+            case FaultAction.CutFile _, FaultAction.OldFile _ ->
+                    throw new IllegalStateException(FaultAction.ONLY_OTHER_STORES);
             case FaultAction.BitFlip(var names) -> damageLogs(names, n -> n.disks.flipBit(id));
             case FaultAction.DamagedLogEnd(var names, int zeroedBytes) ->
                     damageLogs(names, n -> n.disks.damageLogEnd(id, zeroedBytes));
@@ -204,7 +233,7 @@ final class Injector implements AutoCloseable {
     }
 
     public CompletableFuture<FaultOutcome> heal(ActiveFault fault) {
-        String impossible = impossible(fault.action());
+        String impossible = obstacles.to(fault.action());
         if (!impossible.isEmpty()) {
             return CompletableFuture.completedFuture(Findings.of(Status.SKIPPED, impossible));
         }
@@ -213,7 +242,9 @@ final class Injector implements AutoCloseable {
             case FaultAction.Cut ignored -> network.submit(() -> cuts.heal(id));
             case FaultAction.Flap ignored ->
                     stopAlternating(
-                            id, network, () -> cuts.heal(id), "the links were cut or restored");
+                            id,
+                            () -> network.submit(() -> cuts.heal(id)),
+                            "the links were cut or restored");
             case FaultAction.PacketLoss ignored -> network.submit(() -> cuts.heal(id));
             case FaultAction.PacketRate ignored -> network.submit(() -> shaping.heal(id));
             case FaultAction.Packets ignored -> network.submit(() -> packetQueues.heal(id));
@@ -222,12 +253,27 @@ final class Injector implements AutoCloseable {
             case FaultAction.Pause(var names) -> healOnEach(names, n -> n.process.resume(id));
             case FaultAction.RollingRestart ignored ->
                     CompletableFuture.completedFuture(NOTHING_LEFT);
-            case FaultAction.ClockJump(var names, long offset) ->
-                    time.submit(() -> clocks.heal(id, names));
-            case FaultAction.ClockStrobe(var names, long offset, long period) ->
-                    stopAlternating(id, time, () -> clocks.heal(id, names), "the clocks jumped");
-            case FaultAction.ClockDrift(var names, int percent) -> drift(id, names, 100);
             case FaultAction.ClockReset ignored -> CompletableFuture.completedFuture(NOTHING_LEFT);
+            case FaultAction.Clock clock ->
+                    stopAlternating(
+                            id,
+                            () -> onClocks(clock, n -> n.launched.heal(id, clock)),
+                            "the clocks jumped");
+            case FaultAction.LogDamage damage when !controlled ->
+                    healOnEach(damage.nodes(), n -> healFiles(id, n));
+            case FaultAction.SlowDisk slow when !controlled ->
+                    healOnEach(slow.nodes(), n -> n.launched.heal(id, slow));
+            case FaultAction.OfSyncs syncs when !controlled ->
+                    healDanger(
+                            id,
+                            syncs.nodes(),
+                            n ->
+                                    Findings.all(
+                                            List.of(
+                                                    n.launched.heal(id, syncs),
+                                                    n.process.startIfEnded("is healed"))));
+            case FaultAction.Membership _ when !administrable ->
+                    requests.submit(() -> operations.restore(id));
             case FaultAction.LogDamage damage ->
                     healOnEach(
                             damage.nodes(),
@@ -278,7 +324,7 @@ final class Injector implements AutoCloseable {
      * restore damaged or deleted data, so a node with such data stays in {@link #dangers} for good.
      * {@link NodeProcess} keeps track of the processes that the lab itself ends.
      */
-    private static List<String> mayEnd(FaultAction action) {
+    private List<String> mayEnd(FaultAction action) {
         return switch (action) {
             case FaultAction.LogDamage damage -> damage.nodes();
             case FaultAction.FullDisk(var names) -> names;
@@ -286,12 +332,24 @@ final class Injector implements AutoCloseable {
             case FaultAction.FailedSync(var names) -> names;
             case FaultAction.MemoryLimit(var names, long headroom) -> names;
             case FaultAction.ReplaceVoter(String name) -> List.of(name);
+            case FaultAction.RemoveVoter(String name) when !administrable -> List.of(name);
             default -> List.of();
         };
     }
 
     public List<String> crashes() {
         return List.copyOf(crashes);
+    }
+
+    private boolean isEndangered(String node) {
+        return dangers.stream().anyMatch(one -> one.node.equals(node));
+    }
+
+    public List<String> refusing() {
+        return nodes.values().stream()
+                .filter(node -> node.process.refuses())
+                .map(node -> node.host.node())
+                .toList();
     }
 
     public List<Exit> exits() {
@@ -311,60 +369,12 @@ final class Injector implements AutoCloseable {
                 impossible.put(kind, "there is only one node");
                 continue;
             }
-            String reason = impossible(kind.resolve(names, new View(null, members), Map.of()));
+            String reason = obstacles.to(kind.resolve(names, new View(null, members), Map.of()));
             if (!reason.isEmpty()) {
                 impossible.put(kind, reason);
             }
         }
         return impossible;
-    }
-
-    /** Returns why the action is impossible, or "" if it is possible. */
-    private String impossible(FaultAction action) {
-        String senseless = system.cannot().get(familyOf(action));
-        if (senseless != null) {
-            return senseless;
-        }
-        return switch (action) {
-            case FaultAction.PacketLoss ignored -> "";
-            case FaultAction.PacketRate ignored -> rateIsPossible ? "" : Shaping.NO_HTB;
-            case FaultAction.Packets ignored -> queuesArePossible ? "" : whyNoQueues;
-            case FaultAction.FullDisk ignored when smallVolumes -> "";
-            case FaultAction.Clock _, FaultAction.Disk _ ->
-                    controlled ? "" : "this fault needs a library that only our own node loads";
-            case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
-                    nodes.values().stream().allMatch(node -> node.limits != null)
-                            ? ""
-                            : "this fault needs containers";
-            case FaultAction.Membership _ when !administrable -> notAdministrable();
-            case FaultAction.AddVoter(String name) when !nodes.containsKey(name) ->
-                    "there is no pod for " + name + "; only a spare or removed node can be added";
-
-            case FaultAction.RaftCommand ignored -> administrable ? "" : notAdministrable();
-            default -> "";
-        };
-    }
-
-    private String notAdministrable() {
-        return "this fault needs our client protocol, which " + system.name() + " does not speak";
-    }
-
-    private static Family familyOf(FaultAction action) {
-        return switch (action) {
-            case FaultAction.Cut ignored -> Family.PARTITION;
-            case FaultAction.Flap ignored -> Family.PARTITION;
-            case FaultAction.Packets ignored -> Family.PACKETS;
-            case FaultAction.Kill ignored -> Family.KILL;
-            case FaultAction.Stop ignored -> Family.KILL;
-            case FaultAction.RollingRestart ignored -> Family.KILL;
-            case FaultAction.Pause ignored -> Family.PAUSE;
-            case FaultAction.Clock ignored -> Family.CLOCK;
-            case FaultAction.Disk ignored -> Family.DISK;
-            case FaultAction.CpuQuota ignored -> Family.RESOURCES;
-            case FaultAction.MemoryLimit ignored -> Family.RESOURCES;
-            case FaultAction.Membership ignored -> Family.MEMBERSHIP;
-            case FaultAction.RaftCommand ignored -> Family.RAFT;
-        };
     }
 
     // ---- Faults with several steps ----
@@ -404,6 +414,11 @@ final class Injector implements AutoCloseable {
             Node node = node(name);
             parts.add(node.lane.submit(() -> work.apply(node)));
         }
+        return all(parts);
+    }
+
+    private static CompletableFuture<List<FaultOutcome>> all(
+            List<CompletableFuture<FaultOutcome>> parts) {
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
                 .thenApply(done -> parts.stream().map(CompletableFuture::join).toList());
     }
@@ -462,6 +477,39 @@ final class Injector implements AutoCloseable {
         return known.isEmpty() ? Set.of(members) : known;
     }
 
+    private FaultOutcome healFiles(long id, Node node) {
+        if (node.files.isIntact()) {
+            dangers.remove(new Danger(id, node.host.node()));
+        }
+        return node.files.heal(id);
+    }
+
+    private CompletableFuture<FaultOutcome> removeMember(long id, String name) {
+        List<String> left = members.stream().filter(one -> !one.equals(name)).toList();
+        return requests.submit(
+                () -> damagedLogs.allow(left) ? operations.remove(id, name) : tooManyDamaged(name));
+    }
+
+    /** Prepares and starts a node of another store that becomes a member again. */
+    private final class Returns implements Operations.Returns {
+        @Override
+        public FaultOutcome empty(long fault, String name) {
+            Node n = node(name);
+            return n.lane.submit(() -> n.process.keepDown(fault, () -> n.files.wipe(true))).join();
+        }
+
+        @Override
+        public FaultOutcome start(long fault, String name) {
+            Node n = node(name);
+            return n.lane.submit(
+                            () ->
+                                    n.process.isKeptDownBy(fault)
+                                            ? n.process.restart(fault)
+                                            : n.process.startIfEnded("is a member"))
+                    .join();
+        }
+    }
+
     private FaultOutcome removeVoter(long id, String name) {
         boolean allowed =
                 configurations().stream()
@@ -495,19 +543,6 @@ final class Injector implements AutoCloseable {
         return done.thenApply(Findings::all);
     }
 
-    private CompletableFuture<FaultOutcome> drift(long id, List<String> names, int percent) {
-        return onEach(
-                names,
-                n -> {
-                    FaultOutcome restarted =
-                            n.process.bounce(id, () -> clocks.prepareRate(n.host.node(), percent));
-                    return restarted.status() == Status.INSTALLED
-                            ? Findings.all(
-                                    List.of(restarted, clocks.proveRate(n.host.node(), percent)))
-                            : restarted;
-                });
-    }
-
     /**
      * Removes the voter, stops it, deletes its data, and starts it again. Healing adds it as a new
      * member.
@@ -520,22 +555,56 @@ final class Injector implements AutoCloseable {
                                         ? CompletableFuture.completedFuture(removed)
                                         : onEach(
                                                         List.of(name),
-                                                        n ->
-                                                                n.process.bounce(
-                                                                        id,
-                                                                        () ->
-                                                                                n.host.shell()
-                                                                                        .check(
-                                                                                                "find "
-                                                                                                        + n.host.instruments()
-                                                                                                                .dataFolder()
-                                                                                                        + " -mindepth"
-                                                                                                        + " 1 -delete",
-                                                                                                COMMAND_MILLIS)))
+                                                        n -> n.process.bounce(id, () -> wipe(n)))
                                                 .thenApply(
                                                         wiped ->
                                                                 Findings.all(
                                                                         List.of(removed, wiped))));
+    }
+
+    private void wipe(Node node) throws IOException {
+        if (controlled) {
+            node.host
+                    .shell()
+                    .check(
+                            "find " + node.host.instruments().dataFolder() + " -mindepth 1 -delete",
+                            COMMAND_MILLIS);
+        } else {
+            node.files.wipe(false);
+        }
+    }
+
+    private CompletableFuture<FaultOutcome> onClocks(
+            FaultAction.Clock action, Function<Node, FaultOutcome> work) {
+        return all(action.nodes().stream()
+                        .map(this::node)
+                        .map(node -> node.time.submit(() -> work.apply(node)))
+                        .toList())
+                .thenApply(Findings::all);
+    }
+
+    private CompletableFuture<FaultOutcome> strobe(long id, FaultAction.ClockStrobe action) {
+        return onClocks(action, n -> n.launched.inject(id, action))
+                .thenApply(
+                        outcome -> {
+                            // A strobe has one node, whose lane also heals it.
+                            Node node = node(action.nodes().getFirst());
+                            alternate(
+                                    id,
+                                    action.periodMillis(),
+                                    node.time,
+                                    on ->
+                                            action.nodes()
+                                                    .forEach(
+                                                            name ->
+                                                                    node(name)
+                                                                            .host
+                                                                            .instruments()
+                                                                            .launcher()
+                                                                            .get()
+                                                                            .flip(id, action, on)));
+                            return outcome;
+                        });
     }
 
     private CompletableFuture<FaultOutcome> flap(long id, List<Link> links, long periodMillis) {
@@ -543,20 +612,6 @@ final class Injector implements AutoCloseable {
                 .thenApply(
                         outcome -> {
                             alternate(id, periodMillis, network, cut -> cuts.flip(id, links, cut));
-                            return outcome;
-                        });
-    }
-
-    private CompletableFuture<FaultOutcome> strobe(
-            long id, List<String> names, long offsetMillis, long periodMillis) {
-        return time.submit(() -> clocks.jump(id, names, offsetMillis))
-                .thenApply(
-                        outcome -> {
-                            alternate(
-                                    id,
-                                    periodMillis,
-                                    time,
-                                    on -> clocks.set(id, names, on ? offsetMillis : 0));
                             return outcome;
                         });
     }
@@ -583,10 +638,10 @@ final class Injector implements AutoCloseable {
     }
 
     private CompletableFuture<FaultOutcome> stopAlternating(
-            long id, Lane lane, Supplier<FaultOutcome> heal, String what) {
+            long id, Supplier<CompletableFuture<FaultOutcome>> heal, String what) {
         // Remove the alternation first. Otherwise the timer could switch the healed fault on again.
         Alternation alternation = alternations.remove(id);
-        CompletableFuture<FaultOutcome> healed = lane.submit(heal);
+        CompletableFuture<FaultOutcome> healed = heal.get();
         if (alternation == null) {
             return healed;
         }
@@ -616,28 +671,18 @@ final class Injector implements AutoCloseable {
             parts.add(node.lane.submit(() -> recover(node)));
         }
         CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).join();
-        boolean ended =
-                time.submit(
+        var _ =
+                requests.submit(
                                 () -> {
-                                    if (controlled) {
-                                        clocks.removeAll();
-                                    }
-                                    return true;
+                                    administration.restoreAll();
+                                    operations.restoreAll();
+                                    return NOTHING_LEFT;
                                 })
-                        .thenCombine(
-                                requests.submit(
-                                        () -> {
-                                            administration.restoreAll();
-                                            return true;
-                                        }),
-                                Boolean::logicalAnd)
                         .join();
-        assert ended;
     }
 
     private FaultOutcome recover(Node node) {
-        boolean endangered = dangers.stream().anyMatch(one -> one.node.equals(node.host.node()));
-        String ended = endangered ? "" : node.process.endedByItself();
+        String ended = isEndangered(node.host.node()) ? "" : node.process.endedByItself();
         if (!ended.isEmpty()) {
             crashes.add(ended);
         }
@@ -648,15 +693,7 @@ final class Injector implements AutoCloseable {
             node.disks.removeAll();
         }
         FaultOutcome quotas = node.limits == null ? NOTHING_LEFT : node.limits.restoreAll();
-        if (controlled && clocks.drifts(node.host.node())) {
-            try {
-                clocks.prepareRate(node.host.node(), 100);
-                FaultOutcome killed = node.process.kill(-1);
-                assert killed != null;
-            } catch (IOException e) {
-                return Findings.of(Status.INDETERMINATE, String.valueOf(e.getMessage()));
-            }
-        }
+        node.launched.removeAll();
         return Findings.all(List.of(quotas, node.process.recover()));
     }
 
@@ -664,8 +701,9 @@ final class Injector implements AutoCloseable {
     public void close() {
         timer.shutdownNow();
         network.close();
-        time.close();
+
         requests.close();
         nodes.values().forEach(node -> node.lane.close());
+        nodes.values().forEach(node -> node.time.close());
     }
 }

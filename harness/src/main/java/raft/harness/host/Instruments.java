@@ -1,12 +1,21 @@
 package raft.harness.host;
 
+import raft.harness.launcher.Launcher;
+
 /**
  * What the lab can reach inside a node.
  *
- * @param hasLibraries whether the process runs with the libraries for clock and disk faults
- * @param dataFolder where {@link NodeHost#shell} sees the node's files
- * @param logFiles a shell pattern for the files of the Raft log in that folder, or "" if unknown
+ * @param hasLibrary whether the process runs with docker/faults/disk.c, as our own node does
+ * @param dataFolder where {@link NodeHost#shell} sees the files of such a node, or of a small
+ *     volume
+ * @param logFiles a shell pattern for the files of the Raft log, or "" if unknown
  * @param hasSmallVolume whether the folder is small enough to fill it with real data
  */
 public record Instruments(
-        boolean hasLibraries, String dataFolder, String logFiles, boolean hasSmallVolume) {}
+        boolean hasLibrary,
+        String dataFolder,
+        String logFiles,
+        boolean hasSmallVolume,
+        Tool<Launcher> launcher,
+        Tool<NodeFiles> files,
+        Tool<PowerSwitch> power) {}

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Kills, starts, pauses and resumes the process of one node, and proves each change. Several faults
@@ -32,6 +33,14 @@ final class NodeProcess {
 
     private static final long POLL_MILLIS = 20;
 
+    /**
+     * How long a node with damaged files may take to answer, and how long it must then keep
+     * running.
+     */
+    private static final long REFUSAL_MILLIS = 20_000;
+
+    private static final long WATCH_MILLIS = 2_000;
+
     private final NodeControl control;
     private final NodeHost host;
     private final StatusProbe statuses;
@@ -49,10 +58,21 @@ final class NodeProcess {
     private final List<Exit> exits = new ArrayList<>();
     private long logBytesAtStart;
 
+    /** Where in the node's output a fault began to provoke errors, or -1. */
+    private long provokedFrom = -1;
+
+    private final BooleanSupplier isEndangered;
+    private volatile boolean mayRefuse;
+
     /** Whether the end of the current process is explained by a signal, or already in exits. */
     private volatile boolean accounted;
 
-    NodeProcess(NodeHost host, StatusProbe statuses, long startupMillis) {
+    /**
+     * @param isEndangered whether a fault gives the node a reason to end
+     */
+    NodeProcess(
+            NodeHost host, StatusProbe statuses, long startupMillis, BooleanSupplier isEndangered) {
+        this.isEndangered = isEndangered;
         this.control = host.process();
         this.host = host;
         this.statuses = statuses;
@@ -90,6 +110,23 @@ final class NodeProcess {
                 });
     }
 
+    /**
+     * Kills the node unless it has ended, and runs {@code work}. {@link #restart} starts the node
+     * again.
+     */
+    FaultOutcome keepDown(long fault, WhileDown work) {
+        return guarded(
+                () -> {
+                    var _ = killNow(fault);
+                    killedBy.add(fault);
+                    if (isRunning()) {
+                        return found(Status.INDETERMINATE, "does not end");
+                    }
+                    work.run();
+                    return found(Status.INSTALLED, "is down");
+                });
+    }
+
     /** Work that needs the process to be down. */
     interface WhileDown {
         void run() throws IOException;
@@ -116,6 +153,104 @@ final class NodeProcess {
         return ended
                 ? "refuses to run: it ended with exit code " + state().exitCode()
                 : "does not answer within " + timeoutMillis + " ms";
+    }
+
+    /**
+     * How a node took its damaged files.
+     *
+     * @param answered whether it answered before it ended
+     */
+    record Trial(boolean answered, boolean ended, String words) {}
+
+    /**
+     * Starts a node that this fault had killed, and watches it for a moment. If it ends, the fault
+     * keeps it down again.
+     */
+    Trial trial(long fault) throws IOException {
+        killedBy.remove(fault);
+        if (!killedBy.isEmpty()) {
+            return new Trial(false, false, "stays down because of fault " + killedBy.first());
+        }
+        start();
+        boolean answered =
+                waitFor(
+                                () -> !isRunning() || statuses.askNow(host.node(), 500).reachable(),
+                                REFUSAL_MILLIS)
+                        && isRunning();
+        if (answered && !waitFor(() -> !isRunning(), WATCH_MILLIS)) {
+            return new Trial(true, false, "runs with it");
+        }
+        String words =
+                isRunning()
+                        ? "does not answer within " + REFUSAL_MILLIS + " ms"
+                        : "refuses to run: it ended with exit code " + state().exitCode();
+        if (isRunning()) {
+            var _ = killNow(fault);
+        }
+        killedBy.add(fault);
+        return new Trial(answered, true, words);
+    }
+
+    boolean isKeptDownBy(long fault) {
+        return killedBy.contains(fault);
+    }
+
+    /** Sets whether the node's files are damaged, so that it is right if it does not start. */
+    void mayRefuse(boolean may) {
+        mayRefuse = may;
+    }
+
+    /** Returns whether the node is down because of its damaged files. */
+    boolean refuses() {
+        return mayRefuse && !isRunning();
+    }
+
+    /**
+     * Pauses the node, cuts the power of its disk, and kills it. {@link #restart} starts it again.
+     */
+    FaultOutcome losePower(long fault, PowerSwitch power) {
+        return guarded(
+                () -> {
+                    State before = state();
+                    if (!before.running()) {
+                        return Findings.all(
+                                List.of(
+                                        killNow(fault),
+                                        found(
+                                                Status.INDETERMINATE,
+                                                "was down, so it had no unsynced data")));
+                    }
+                    FaultOutcome killed;
+                    boolean lost;
+                    if (!before.paused()) {
+                        control.pause();
+                    }
+                    try {
+                        power.cut();
+                    } finally {
+                        killed = killNow(fault);
+                        lost = power.restore();
+                    }
+                    return Findings.all(
+                            List.of(
+                                    killed,
+                                    lost
+                                            ? found(
+                                                    Status.INSTALLED,
+                                                    "has lost a file that was written without a"
+                                                            + " sync just before")
+                                            : found(
+                                                    Status.INDETERMINATE,
+                                                    "still has a file that was not synced")));
+                });
+    }
+
+    /**
+     * Notes that a fault gives the node a reason to print errors and to end, until it is started
+     * without such a fault.
+     */
+    synchronized void provoke() {
+        provokedFrom = provokedFrom < 0 ? control.outputBytes(false) : provokedFrom;
     }
 
     boolean isRunning() {
@@ -201,11 +336,12 @@ final class NodeProcess {
                 });
     }
 
-    private interface Work {
+    interface Work {
         FaultOutcome run() throws IOException;
     }
 
-    private FaultOutcome guarded(Work work) {
+    /** Turns an error of the work into an indeterminate outcome. */
+    FaultOutcome guarded(Work work) {
         try {
             return work.run();
         } catch (IOException | RuntimeException e) {
@@ -304,7 +440,7 @@ final class NodeProcess {
         }
         start();
         State after = state();
-        if (!after.running() || after.start().equals(before.start())) {
+        if ((!after.running() && !mayRefuse) || after.start().equals(before.start())) {
             return found(
                     Status.INDETERMINATE,
                     "did not start: " + after.words() + " with exit code " + after.exitCode());
@@ -321,7 +457,13 @@ final class NodeProcess {
         } catch (RuntimeException e) {
             // The host has failed, which the run reports anyway.
         }
-        return List.copyOf(exits);
+        return Stream.concat(
+                        exits.stream(),
+                        provokedFrom < 0
+                                ? Stream.empty()
+                                : Stream.of(
+                                        new Exit(host.node(), provokedFrom, Long.MAX_VALUE, true)))
+                .toList();
     }
 
     private void noteExit() {
@@ -333,6 +475,10 @@ final class NodeProcess {
 
     private synchronized void start() {
         noteExit();
+        if (provokedFrom >= 0 && !isEndangered.getAsBoolean()) {
+            exits.add(new Exit(host.node(), provokedFrom, control.outputBytes(true), true));
+            provokedFrom = -1;
+        }
         logBytesAtStart = control.outputBytes(false);
         control.start();
         accounted = false;
@@ -365,8 +511,11 @@ final class NodeProcess {
             String term = status.termIsCounted() ? "" : " in term " + status.term();
             return found(Status.INSTALLED, how + "; the node answers" + role + term);
         }
-        return found(
-                Status.INDETERMINATE, how + "; the node does not answer (" + state().words() + ")");
+        return refuses()
+                ? found(Status.INSTALLED, how + "; it refuses to run with its damaged files")
+                : found(
+                        Status.INDETERMINATE,
+                        how + "; the node does not answer (" + state().words() + ")");
     }
 
     private FaultOutcome pauseNow(long fault) throws IOException {

@@ -75,4 +75,9 @@ public abstract class ObservedCluster implements Cluster, Inspection {
             Map<String, Transition> after, long timeoutMillis) {
         return statuses.transitions(after, timeoutMillis);
     }
+
+    @Override
+    public boolean isSampled() {
+        return statuses.isSampled();
+    }
 }

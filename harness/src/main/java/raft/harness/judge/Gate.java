@@ -217,7 +217,11 @@ public record Gate(String name, boolean passed, String words) {
                                         : ", but the recipe's last fault never started"
                                 : "")
                         + (onlySkipped ? ", skipped: " + reason(faults.getFirst()) : "");
-        boolean enough = met || (onlySkipped && !request.insisted());
+        // A program need not read its clocks.
+        boolean mayLackEffect =
+                request.allKinds().stream()
+                        .allMatch(kind -> kind.family() == FaultKind.Family.CLOCK);
+        boolean enough = met || ((onlySkipped || mayLackEffect) && !request.insisted());
         return new Gate(request.label() + "-proven", enough && unhealed == 0, words);
     }
 

@@ -128,6 +128,11 @@ public final class NodeLogs {
             if (trace.reach() == Reach.LOGGED) {
                 return;
             }
+            if (!strict
+                    && exits.stream()
+                            .anyMatch(exit -> exit.provoked() && exit.printed(trace.offset()))) {
+                return;
+            }
             if (strict || trace.reach() == Reach.BUG) {
                 crashed(trace);
                 return;

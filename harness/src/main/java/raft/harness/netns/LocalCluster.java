@@ -26,11 +26,14 @@ public final class LocalCluster extends HostCluster {
             SystemUnderTest system,
             Forwarding.Mode mode,
             long startupMillis,
+            String damagedFiles,
             Consumer<String> progress)
             throws IOException {
         LocalCluster cluster =
                 new LocalCluster(
-                        hosts, new Settings(system, null, startupMillis, Presence.LISTENS, mode));
+                        hosts,
+                        new Settings(
+                                system, null, startupMillis, Presence.LISTENS, mode, damagedFiles));
         cluster.awaitForwarding();
         hosts.startNodes();
         cluster.awaitStart(progress);

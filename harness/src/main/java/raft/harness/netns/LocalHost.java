@@ -1,16 +1,18 @@
 package raft.harness.netns;
 
+import raft.harness.faults.Needs;
 import raft.harness.host.Instruments;
 import raft.harness.host.NodeHost;
 import raft.harness.host.OpenPort;
 import raft.harness.host.Shell;
+import raft.harness.host.Tool;
+import raft.harness.launcher.Launcher;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -21,45 +23,30 @@ import java.util.stream.Stream;
 
 /** The namespaces of one node. Its files are in memory, and end with the run. */
 final class LocalHost implements NodeHost {
-    static final String SCRATCH = "/dev/shm/raftlab";
-    private static final long COMMAND_MILLIS = 20_000;
-    private static final long KEPT_BYTES_MAX = 4L << 20;
 
-    /**
-     * Gives the node a private layer over the working folder, so that it reads the user's files and
-     * changes none. The same is tried for other places in which programs leave files. Without
-     * overlays, the node gets a folder of links, and the originals are read-only.
-     */
-    private static final String FILES =
-"""
-cd "$RAFT_WORK" && mount -t tmpfs -o mode=1777 none /dev/shm && mkdir -p $RAFT_SCRATCH/{source,files/data} &&
-mount --no-canonicalize --rbind . $RAFT_SCRATCH/source && cd / && {
-  layer() {
-    mkdir -p $RAFT_SCRATCH/{files,spare}/$3
-    local options=lowerdir=$1,upperdir=$RAFT_SCRATCH/files/$3,workdir=$RAFT_SCRATCH/spare/$3
-    mount -t overlay -o "$options,userxattr" overlay "$2" 2>/dev/null || mount -t overlay -o "$options" overlay "$2" 2>/dev/null
-  }
-  layer /tmp /tmp tmp; layer /var/tmp /var/tmp var-tmp; [ "${HOME:-/}" = / ] || layer "$HOME" "$HOME" home
-  mkdir -p "$RAFT_WORK"
-  layer $RAFT_SCRATCH/source "$RAFT_WORK" work || {
-    mount -o remount,bind,ro $RAFT_SCRATCH/source &&
-    find $RAFT_SCRATCH/source -mindepth 1 -maxdepth 1 -exec ln -s -t $RAFT_SCRATCH/files/work {} + &&
-    mount --bind $RAFT_SCRATCH/files/work "$RAFT_WORK"
-  }
-} && printf %s "$RAFT_HOSTS" >$RAFT_SCRATCH/hosts && mount --bind $RAFT_SCRATCH/hosts /etc/hosts\
-""";
+    private static final long COMMAND_MILLIS = 20_000;
 
     private final LocalNode node;
     private final LocalShell shell;
     private final LocalProcess process;
+    private final LocalDisk disk;
+    private final Instruments instruments;
 
     /**
      * Creates the namespaces, and their link to the process {@code outer}.
      *
      * @param link the name of the link's other end
-     * @param variables what the script {@link #FILES} reads
+     * @param variables what the scripts of {@link LocalDisk} read
+     * @param tools the folder with the fault tools
      */
-    LocalHost(LocalNode node, long outer, String link, Map<String, String> variables, Path log)
+    LocalHost(
+            LocalNode node,
+            long outer,
+            String link,
+            Map<String, String> variables,
+            Tool<Path> tools,
+            Needs needs,
+            Path log)
             throws IOException {
         this.node = node;
         this.shell =
@@ -81,11 +68,28 @@ mount --no-canonicalize --rbind . $RAFT_SCRATCH/source && cd / && {
                         + node.address()
                         + "/24 dev eth0\nlink set eth0 up\nLINKS",
                 COMMAND_MILLIS);
-        shell.check(FILES, COMMAND_MILLIS);
+        this.disk = new LocalDisk(shell, variables, tools, needs.power());
+        String control = LocalDisk.SCRATCH + "/launcher";
+        boolean launches = needs.launcher() && tools.value() != null;
+        this.instruments =
+                new Instruments(
+                        false,
+                        LocalHosts.DATA_FOLDER,
+                        "",
+                        false,
+                        launches
+                                ? Tool.of(new Launcher(Launcher.at(disk.outside(control)), needs))
+                                : Tool.missing(
+                                        needs.launcher() ? tools.whyNot() : Needs.UNPREPARED),
+                        Tool.of(disk),
+                        disk.power());
         this.process =
                 new LocalProcess(
                         node,
                         Namespaces.enter(shell.pid()),
+                        launches
+                                ? Launcher.words(LocalDisk.TOOLS + "/launcher", control, needs)
+                                : List.of(),
                         Objects.requireNonNull(variables.get("RAFT_WORK")),
                         log);
     }
@@ -137,7 +141,7 @@ mount --no-canonicalize --rbind . $RAFT_SCRATCH/source && cd / && {
 
     @Override
     public Instruments instruments() {
-        return new Instruments(false, SCRATCH + "/files", "", false);
+        return instruments;
     }
 
     @Override
@@ -162,29 +166,7 @@ mount --no-canonicalize --rbind . $RAFT_SCRATCH/source && cd / && {
         return ports;
     }
 
-    /** Copies what the node has written, unless that is much. */
-    void keepFiles(Path folder) {
-        Path files = Path.of("/proc", Long.toString(shell.pid()), "root", SCRATCH, "files");
-        try (Stream<Path> all = Files.walk(files)) {
-            List<Path> written =
-                    all.filter(
-                                    file ->
-                                            Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                                                    && !file.toString().contains("/__pycache__/"))
-                            .filter(
-                                    file ->
-                                            file.startsWith(files.resolve("work"))
-                                                    || file.startsWith(files.resolve("data")))
-                            .toList();
-            if (written.stream().mapToLong(file -> file.toFile().length()).sum()
-                    <= KEPT_BYTES_MAX) {
-                for (Path file : written) {
-                    Path copy = folder.resolve(files.relativize(file).toString());
-                    Files.createDirectories(copy.getParent());
-                    Files.copy(file, copy);
-                }
-            }
-        } catch (IOException | UncheckedIOException e) { // The copy only helps with debugging.
-        }
+    LocalDisk disk() {
+        return disk;
     }
 }

@@ -1,8 +1,10 @@
 package raft.harness.netns;
 
+import raft.harness.faults.Needs;
 import raft.harness.host.Forwarding;
 import raft.harness.host.Hosts;
 import raft.harness.host.NodeHost;
+import raft.harness.host.Tool;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +24,7 @@ import java.util.stream.Collectors;
  */
 public final class LocalHosts implements Hosts {
     /** A folder of its own for each node, which survives restarts. */
-    public static final String DATA_FOLDER = LocalHost.SCRATCH + "/files/data";
+    public static final String DATA_FOLDER = LocalDisk.FILES + "/data";
 
     /** These addresses exist only inside the lab's namespaces. */
     private static final String SUBNET = "10.9.0.";
@@ -35,7 +37,7 @@ public final class LocalHosts implements Hosts {
     private final ExecutorService workers =
             Executors.newCachedThreadPool(
                     Thread.ofPlatform().name("namespaces-", 0).daemon(true).factory());
-    private boolean hasPacketProgram;
+    private String whyNoTools = "";
 
     /**
      * @throws IOException with one sentence for the user
@@ -75,13 +77,13 @@ public final class LocalHosts implements Hosts {
     /**
      * Creates the hosts.
      *
-     * @param packetSource the file packets.c
-     * @param cache a folder for the program that is built from it
+     * @param scripts the folder docker/faults
+     * @param tools the folder with the programs that are built from it
      */
-    public void create(List<LocalNode> nodes, Path workingFolder, Path packetSource, Path cache)
+    public void create(
+            List<LocalNode> nodes, Path workingFolder, Path scripts, Tool<Path> tools, Needs needs)
             throws IOException {
-        Path packets = PacketProgram.of(packetSource, cache);
-        hasPacketProgram = packets != null;
+        whyNoTools = tools.whyNot();
         // Without ::1, because only IPv4 is forwarded.
         String hosts =
                 "127.0.0.1 localhost "
@@ -94,13 +96,17 @@ public final class LocalHosts implements Hosts {
                         "RAFT_WORK",
                         workingFolder.toRealPath().toString(),
                         "RAFT_SCRATCH",
-                        LocalHost.SCRATCH,
+                        LocalDisk.SCRATCH,
                         "RAFT_HOSTS",
                         hosts,
                         "RAFT_PACKETS",
-                        packets == null ? "false" : packets.toString(),
+                        tools.value() == null ? "false" : LocalDisk.TOOLS + "/packets",
+                        "RAFT_SCRIPTS",
+                        scripts.toAbsolutePath().toString(),
+                        "RAFT_TOOLS",
+                        tools.value() == null ? "" : tools.get().toString(),
                         "XTABLES_LOCKFILE",
-                        LocalHost.SCRATCH + "/xtables.lock");
+                        LocalDisk.SCRATCH + "/xtables.lock");
         List<Future<LocalHost>> starting = new ArrayList<>();
         StringBuilder links =
                 new StringBuilder(
@@ -117,6 +123,8 @@ public final class LocalHosts implements Hosts {
                                             outer.pid(),
                                             link,
                                             variables,
+                                            tools,
+                                            needs,
                                             runFolder
                                                     .resolve("nodes")
                                                     .resolve(node.name())
@@ -168,7 +176,7 @@ public final class LocalHosts implements Hosts {
 
     @Override
     public String whyNoPacketProgram() {
-        return hasPacketProgram ? "" : PacketProgram.MISSING;
+        return whyNoTools;
     }
 
     @Override
@@ -186,10 +194,10 @@ public final class LocalHosts implements Hosts {
 
     @Override
     public void close() {
-        all.forEach(
-                host ->
-                        host.keepFiles(
-                                runFolder.resolve("nodes").resolve(host.node()).resolve("files")));
+        for (LocalHost host : all) {
+            host.disk().keepFiles(runFolder.resolve("nodes").resolve(host.node()).resolve("files"));
+            host.disk().close();
+        }
         outer.close();
         workers.shutdownNow();
     }

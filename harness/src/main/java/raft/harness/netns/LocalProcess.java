@@ -56,8 +56,14 @@ exit $status\
 
     /**
      * @param entry the command that enters the node's namespaces
+     * @param launcher the words to put before the node's command
      */
-    LocalProcess(LocalNode node, List<String> entry, String workingFolder, Path log)
+    LocalProcess(
+            LocalNode node,
+            List<String> entry,
+            List<String> launcher,
+            String workingFolder,
+            Path log)
             throws IOException {
         this.node = node;
         this.log = log;
@@ -87,6 +93,7 @@ exit $status\
                             "--map-user=" + user,
                             "--map-group=" + Files.getAttribute(self, "unix:gid")));
         }
+        command.addAll(launcher);
         command.addAll(List.of("bash", "--norc", "-c", node.command()));
     }
 
@@ -129,6 +136,7 @@ exit $status\
     private synchronized List<ProcessHandle> own() {
         ProcessHandle top = Objects.requireNonNull(process).toHandle();
         return top.descendants()
+                .filter(one -> !isTracer(one))
                 .filter(
                         one ->
                                 Stream.iterate(
@@ -138,6 +146,20 @@ exit $status\
                                         .limit(DEPTH + 1)
                                         .noneMatch(top::equals))
                 .toList();
+    }
+
+    /**
+     * The launcher's tracer must get no signal: it passes a pause on to all threads of the node.
+     */
+    private static boolean isTracer(ProcessHandle process) {
+        try {
+            return Files.readString(
+                            Path.of("/proc", Long.toString(process.pid()), "cmdline"),
+                            StandardCharsets.ISO_8859_1)
+                    .startsWith(LocalDisk.TOOLS + "/launcher\0");
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private static boolean isStopped(ProcessHandle process) {

@@ -10,6 +10,7 @@ import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.os.Signal;
 import raft.harness.system.SystemClients;
 
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
@@ -91,7 +92,7 @@ public final class ClientPrograms implements SystemClients {
 
     private final Set<String> remarked = new HashSet<>();
     private long nextMsgId = 1;
-    private boolean usesKit;
+    private JsonNode offer = Message.JSON.createObjectNode();
     private String lastWriter = "";
     private long probedNanos;
     private long firstWriteMillis = -1;
@@ -420,7 +421,7 @@ public final class ClientPrograms implements SystemClients {
                 throw new BrokenProtocolException("the first message must be init_ok", message);
             }
             client.isReady = true;
-            usesKit = message.body().path("kit").asBoolean(false);
+            offer = message.body();
             node.startingCount--;
         } else {
             Call call = client.call;
@@ -675,6 +676,11 @@ public final class ClientPrograms implements SystemClients {
 
     @Override
     public synchronized boolean handlesTimeouts() {
-        return usesKit;
+        return offer.path("kit").asBoolean(false);
+    }
+
+    /** Returns the body of the client's init_ok. */
+    synchronized JsonNode offer() {
+        return offer;
     }
 }

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.CountedTerms;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.os.Signal;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -150,7 +149,7 @@ public final class ClientStatus implements AutoCloseable {
                                 .put("type", "status")
                                 .put("count", ENTRIES)
                                 .put("msg_id", ++msgId);
-                JsonNode answer = exchange(started(), Message.of("c0", name, body), ANSWER_MILLIS);
+                JsonNode answer = started().exchange(Message.of("c0", name, body), ANSWER_MILLIS);
                 if (!answer.path("type").asString("").equals("status_ok")
                         || !answer.path("role").isString()
                         || answer.path("in_reply_to").asLong(0) != msgId) {
@@ -185,8 +184,7 @@ public final class ClientStatus implements AutoCloseable {
                     throw new IOException("the run has ended");
                 }
                 var _ =
-                        exchange(
-                                running,
+                        running.exchange(
                                 new Init(name, List.copyOf(nodes.keySet()), 0, 0, false)
                                         .to(address),
                                 Contact.INIT_MILLIS);
@@ -201,34 +199,6 @@ public final class ClientStatus implements AutoCloseable {
             if (running != null) {
                 running.kill();
             }
-        }
-    }
-
-    /**
-     * Sends a message and returns the body of the answer. Kills a process that does not answer in
-     * time.
-     */
-    private static JsonNode exchange(NodeProcess process, Message request, long millis)
-            throws IOException, Message.NotAMessageException {
-        var done = new CompletableFuture<Boolean>();
-        var _ =
-                done.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
-                        .thenAccept(
-                                inTime -> {
-                                    if (!inTime) {
-                                        process.signal(Signal.KILL);
-                                    }
-                                });
-        try {
-            process.write(request.line());
-            process.flush();
-            Message answer = process.output.next();
-            if (answer == null) {
-                throw new IOException("the client has ended");
-            }
-            return answer.body();
-        } finally {
-            done.complete(true);
         }
     }
 

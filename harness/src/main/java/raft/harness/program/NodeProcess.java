@@ -3,6 +3,8 @@ package raft.harness.program;
 import raft.harness.judge.Traces;
 import raft.harness.os.Signal;
 
+import tools.jackson.databind.JsonNode;
+
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -156,6 +159,34 @@ public final class NodeProcess {
             return new String(in.readNBytes((int) (to - start)), StandardCharsets.UTF_8);
         } catch (IOException e) {
             return "";
+        }
+    }
+
+    /**
+     * Sends a message and returns the body of the answer. Kills a process that does not answer in
+     * time.
+     */
+    JsonNode exchange(Message request, long millis)
+            throws IOException, Message.NotAMessageException {
+        var done = new CompletableFuture<Boolean>();
+        var _ =
+                done.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
+                        .thenAccept(
+                                inTime -> {
+                                    if (!inTime) {
+                                        signal(Signal.KILL);
+                                    }
+                                });
+        try {
+            write(request.line());
+            flush();
+            Message answer = output.next();
+            if (answer == null) {
+                throw new IOException("the client has ended");
+            }
+            return answer.body();
+        } finally {
+            done.complete(true);
         }
     }
 }

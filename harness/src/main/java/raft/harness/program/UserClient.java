@@ -7,6 +7,7 @@ import raft.harness.cluster.CountedTerms;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.files.FileTools;
+import raft.harness.system.Operator;
 import raft.harness.system.SystemClients;
 
 import java.io.IOException;
@@ -119,6 +120,15 @@ public final class UserClient {
                 } else if (infersLeader && programs.hasOneWriter()) {
                     writes = programs;
                 }
+            }
+
+            @Override
+            public Operator operator() {
+                return new ClientOperator(
+                        client.inside(launcher),
+                        nodes,
+                        folder.resolve("clients/admin"),
+                        programs.offer());
             }
 
             @Override

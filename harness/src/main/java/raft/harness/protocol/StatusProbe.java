@@ -411,4 +411,9 @@ public final class StatusProbe implements Inspection, AutoCloseable {
     public void close() {
         http.join().shutdownNow();
     }
+
+    @Override
+    public boolean isSampled() {
+        return !(system instanceof ProtocolSystem);
+    }
 }

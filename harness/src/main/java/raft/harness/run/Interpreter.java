@@ -201,6 +201,10 @@ public final class Interpreter {
     private long changedMillis;
 
     private final ClusterState state;
+
+    /** The members that clients use. */
+    private final List<String> serving;
+
     private boolean observing;
     private long nextObserveNanos;
     private long nextProgressNanos;
@@ -228,6 +232,7 @@ public final class Interpreter {
         this.progress = progress;
         this.stopRequested = stopRequested;
         this.state = new ClusterState(cluster.nodes(), plan);
+        this.serving = new ArrayList<>(cluster.nodes());
         this.waiting = new ArrayDeque<>(plan.faults());
         for (long process = 0; process < options.concurrency; process++) {
             freeProcesses.add(process);
@@ -303,6 +308,7 @@ public final class Interpreter {
         }
         takeBack(fault -> true);
         cluster.healAll();
+        serving.removeAll(cluster.refusing());
         record.healedNanos = now();
     }
 
@@ -398,7 +404,7 @@ public final class Interpreter {
         long lookedBefore = record.observationCount();
         while (now() < deadlineNanos && !stopRequested.getAsBoolean()) {
             if (record.observationCount() > lookedBefore) {
-                FinalStates states = new FinalStates(record.lastStatus(), cluster.nodes());
+                FinalStates states = new FinalStates(record.lastStatus(), serving);
                 record.compared(states);
                 if (!states.isTold() || states.isComplete()) {
                     return;
@@ -418,7 +424,7 @@ public final class Interpreter {
 
     private void plan(Operation operation, ArrayDeque<FinalOperation> todo) {
         if (workload.finalPhaseAsksEveryNode()) {
-            cluster.nodes().forEach(node -> todo.add(new FinalOperation(operation, node)));
+            serving.forEach(node -> todo.add(new FinalOperation(operation, node)));
         } else {
             todo.add(new FinalOperation(operation, null));
         }
@@ -442,8 +448,7 @@ public final class Interpreter {
 
     /** Returns the node that a process is bound to. */
     private String node(long process) {
-        List<String> nodes = cluster.nodes();
-        return nodes.get((int) (process % options.concurrency % nodes.size()));
+        return serving.get((int) (process % options.concurrency % serving.size()));
     }
 
     private void invoke(long process, Operation operation, String node) {

@@ -1,5 +1,6 @@
 package raft.harness.run;
 
+import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
@@ -19,7 +20,7 @@ import java.util.Set;
  */
 public record Policy(
         String usualFaults, double rate, int concurrency, Set<Trait> traits, List<Judge> judges) {
-    public static final String USUAL_FAULTS = "partition,kill,pause";
+    public static final String USUAL_FAULTS = "partition,kill,pause,clock" + FaultChoice.OPTIONAL;
 
     /** What only some runs do. */
     public enum Trait {
@@ -105,7 +106,10 @@ public record Policy(
     /** Returns this policy without some families in its usual faults. */
     public Policy without(Collection<Family> families) {
         List<String> left = new ArrayList<>(List.of(usualFaults.split(",", -1)));
-        families.forEach(family -> left.remove(family.label()));
+        families.forEach(
+                family ->
+                        left.removeAll(
+                                List.of(family.label(), family.label() + FaultChoice.OPTIONAL)));
         return new Policy(
                 left.isEmpty() ? "none" : String.join(",", left),
                 rate,

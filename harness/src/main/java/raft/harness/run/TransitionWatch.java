@@ -3,6 +3,7 @@ package raft.harness.run;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.Transition;
+import raft.harness.faults.FaultAction;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.RunRecord;
@@ -79,7 +80,9 @@ final class TransitionWatch implements AutoCloseable {
             throws IOException {
         long nowMillis = utcMillis.getAsLong();
         for (RunRecord.FaultRecord fault : record.faults()) {
-            fault.resolved.action().nodesThatForget().forEach(rules::mayForget);
+            FaultAction action = fault.resolved.action();
+            (nodes.isSampled() ? action.nodesThatSeemToForget() : action.nodesThatForget())
+                    .forEach(rules::mayForget);
         }
         for (Transition change : changes) {
             rules.see(change);

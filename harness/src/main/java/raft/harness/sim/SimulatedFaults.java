@@ -27,6 +27,7 @@ public final class SimulatedFaults {
             case FaultAction.Pause ignored -> "";
             case FaultAction.RollingRestart ignored -> "";
             case FaultAction.Clock ignored -> "";
+            case FaultAction.CutFile _, FaultAction.OldFile _ -> FaultAction.ONLY_OTHER_STORES;
             case FaultAction.Disk ignored -> "";
             case FaultAction.CpuQuota ignored ->
                     "simulated nodes have no CPU to limit; use a pause or a slow disk instead";

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.docker.engine.DockerOptions;
 import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
+import raft.harness.host.Equipment;
 import raft.harness.program.Program;
 
 import java.io.IOException;
@@ -119,12 +120,20 @@ public record Choice(
      * The options for all real nodes.
      *
      * @param logFailures patterns of log lines that count as violations
+     * @param files a pattern for the files that faults may damage
+     * @param data the folder in which a service keeps its files, if that is not a volume
      */
     public record Nodes(
             Map<String, String> environment,
             @Nullable Duration startup,
             List<String> logFailures,
-            boolean skipsSelfTest) {
+            boolean skipsSelfTest,
+            @Nullable String files,
+            @Nullable String data) {
+        Equipment equipment(Setup setup) {
+            return new Equipment(setup.needs(), files == null ? "" : files);
+        }
+
         boolean isGiven() {
             return !words().isEmpty();
         }
@@ -139,6 +148,8 @@ public record Choice(
                     (name, value) -> ShellWords.add(words, "--env", name + "=" + value));
             ShellWords.add(words, "--startup", startup == null ? null : startup.toMillis() + "ms");
             logFailures.forEach(pattern -> ShellWords.add(words, "--log-failure", pattern));
+            ShellWords.add(words, "--files", files);
+            ShellWords.add(words, "--data", data);
             if (skipsSelfTest) {
                 words.add("--no-self-test");
             }

@@ -4,7 +4,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.compose.ComposedSystem;
 import raft.harness.docker.DockerCluster;
 import raft.harness.docker.engine.DockerOptions;
-import raft.harness.docker.engine.ProjectFolder;
+import raft.harness.docker.engine.FaultTools;
 import raft.harness.files.ShellWords;
 import raft.harness.host.Forwarding;
 import raft.harness.netns.LocalCluster;
@@ -160,6 +160,7 @@ final class Command implements Subject {
             return DockerCluster.start(
                     DockerOptions.ofSystem(setup.runId(), nodes.size(), services)
                             .withStartupTimeout(startupMillis),
+                    choice.nodes().equipment(setup),
                     mode,
                     setup.folder(),
                     setup.progress());
@@ -169,11 +170,17 @@ final class Command implements Subject {
             hosts.create(
                     nodes,
                     workingFolder,
-                    lab.folder().resolve("docker/faults/packets.c"),
-                    ProjectFolder.cache());
+                    lab.folder().resolve("docker/faults"),
+                    FaultTools.find(setup.progress()),
+                    setup.needs());
             user.runInside(hosts.launcher());
             return LocalCluster.start(
-                    hosts, new ClientSystem(system(), user), mode, startupMillis, setup.progress());
+                    hosts,
+                    new ClientSystem(system(), user),
+                    mode,
+                    startupMillis,
+                    choice.nodes().equipment(setup).files(),
+                    setup.progress());
         } catch (IOException | RuntimeException e) {
             hosts.close();
             throw e;

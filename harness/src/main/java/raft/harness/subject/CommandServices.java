@@ -25,7 +25,7 @@ final class CommandServices {
     private static final String START =
 """
 mkdir -p "$1" "$2" && cd "$1" || exit
-[ -e "$2.copied" ] || { tar -C %s --exclude=./histories --exclude=./.git -cf - . | tar -xf - && : >"$2.copied"; } || exit
+[ -e "$2.copied" ] || { tar -C %s --exclude=./histories --exclude=./.git -cf - . | tar -xf - && { sync -f . || sync; } && : >"$2.copied"; } || exit
 exec sh -c "$3"
 """
                     .formatted(SOURCE);
@@ -69,6 +69,12 @@ exec sh -c "$3"
             node.environment().forEach((name, value) -> environment.put(name, literal(value)));
             Forwarding.SETTINGS.forEach(service.putObject("sysctls")::put);
             ArrayNode volumes = service.putArray("volumes");
+            Stream.of(dataFolder, workingFolder.toString())
+                    .forEach(
+                            target ->
+                                    volumes.addObject()
+                                            .put("type", "volume")
+                                            .put("target", literal(target)));
             Map.of(SOURCE, workingFolder, "/etc/hosts", hosts)
                     .forEach(
                             (target, source) ->

@@ -31,6 +31,9 @@ final class Composed extends InContainers {
         this.services =
                 new ComposedSystem(
                         file, choice.services(), port == null ? null : Integer.valueOf(port), user);
+        if (choice.nodes().data() != null) {
+            services.keepsFilesIn(choice.nodes().data());
+        }
     }
 
     @Override

@@ -43,6 +43,11 @@ abstract sealed class InContainers implements Subject permits OwnNode, Image, St
     }
 
     final Cluster start(SystemUnderTest system, Setup setup) throws IOException {
-        return DockerCluster.start(options(system, setup), setup.folder(), setup.progress());
+        return start(options(system, setup), setup);
+    }
+
+    final Cluster start(DockerOptions options, Setup setup) throws IOException {
+        return DockerCluster.start(
+                options, choice.nodes().equipment(setup), null, setup.folder(), setup.progress());
     }
 }

@@ -1,7 +1,6 @@
 package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
-import raft.harness.docker.DockerCluster;
 import raft.harness.docker.GuestCluster;
 import raft.harness.docker.engine.RunAuthority;
 import raft.harness.docker.engine.RunningCluster;
@@ -44,8 +43,7 @@ final class OwnNode extends InContainers {
         }
         setup.progress().accept("creating TLS certificates for this run");
         try (RunAuthority authority = RunAuthority.make()) {
-            return DockerCluster.start(
-                    options(system, setup).withTls(authority), setup.folder(), setup.progress());
+            return start(options(system, setup).withTls(authority), setup);
         }
     }
 

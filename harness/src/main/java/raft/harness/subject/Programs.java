@@ -115,6 +115,7 @@ public final class Programs implements Subject {
                         simulated.network(),
                         setup.folder(),
                         Chapter.of(simulated)),
+                setup.needs(),
                 setup.progress());
     }
 

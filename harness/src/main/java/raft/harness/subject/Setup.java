@@ -1,5 +1,6 @@
 package raft.harness.subject;
 
+import raft.harness.faults.Needs;
 import raft.harness.sim.SimOptions;
 
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
  * @param simulation the seed and the network, for nodes whose messages the lab carries
  * @param killsAll whether a program may be killed even if it keeps its state only in memory
  * @param usesCas whether the start may try a compare-and-set
+ * @param needs what the faults of the run need
  * @param environment more variables for nodes in containers
  * @param folder the run's folder
  * @param progress receives sentences for the user
@@ -25,6 +27,7 @@ public record Setup(
         SimOptions simulation,
         boolean killsAll,
         boolean usesCas,
+        Needs needs,
         Map<String, String> environment,
         Path folder,
         Consumer<String> progress) {}

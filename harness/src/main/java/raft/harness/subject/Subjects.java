@@ -36,6 +36,14 @@ public final class Subjects {
             require(
                     choice.compose() != null || choice.run() != null || !choice.client().isGiven(),
                     "--client, --port and --leader need --compose FILE or --run COMMAND");
+            String data = choice.nodes().data();
+            require(
+                    data == null || (choice.compose() != null && data.matches("/[^/].*")),
+                    "--data needs --compose FILE, and takes the full path of a folder in the"
+                            + " services' containers");
+            require(
+                    choice.nodes().files() == null || (!choice.isOwnNode() && choice.bin() == null),
+                    "--files needs --run, --compose, --system or --image");
             if (choice.run() != null) {
                 require(
                         choice.bin() == null

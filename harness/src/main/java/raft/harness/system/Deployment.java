@@ -102,9 +102,27 @@ public interface Deployment {
     default void published(String node, Map<Integer, InetSocketAddress> ports) throws IOException {}
 
     /**
+     * What the lab changes in a node's container.
+     *
+     * @param command replaces the entry point and the command; empty to keep them
+     * @param volumes existing volumes by path; each replaces what the node would mount there
+     */
+    record Fitting(List<String> command, Map<String, String> volumes) {}
+
+    /**
+     * Creates all containers without starting them, so that the lab can look at them. The lab
+     * removes them again.
+     *
+     * @return the names of the nodes, and of all else that got a container
+     * @throws IOException with one sentence
+     */
+    Set<String> draft(Site site) throws IOException;
+
+    /**
      * Creates and starts the containers of all nodes. They must not restart automatically.
      *
+     * @param fittings by node; empty if nothing changes
      * @throws IOException if a container does not start; the message is one sentence
      */
-    void start(Site site) throws IOException;
+    void start(Site site, Map<String, Fitting> fittings) throws IOException;
 }

@@ -46,6 +46,14 @@ public interface SystemClients extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Returns the store's administrative requests; by default it has none. The lab calls this after
+     * {@link #awaitAnswers}.
+     */
+    default Operator operator() {
+        return new Operator() {};
+    }
+
     /** Ends all operations in progress and closes all connections. Idempotent. */
     @Override
     void close();

@@ -159,7 +159,7 @@ final class ComposeFileTest {
         assertThat(host.aliases()).containsExactly("db1", "first", "one");
 
         Path copies = folder.resolve("copies");
-        JsonNode made = JsonMapper.shared().readTree(file.forRun(SITE, copies));
+        JsonNode made = JsonMapper.shared().readTree(file.forRun(SITE, Map.of(), copies));
         assertThat(made.path("services").propertyNames()).containsExactlyInAnyOrder("db1", "setup");
         JsonNode db = made.path("services").path("db1");
         assertThat(db.path("network_mode").asString()).isEqualTo("container:raftlab-r1-db1-net");

@@ -16,6 +16,7 @@ import raft.harness.cluster.Inspection;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultChoice;
+import raft.harness.faults.Needs;
 import raft.harness.judge.Rules;
 import raft.harness.program.Abilities;
 import raft.harness.run.Parameters;
@@ -114,7 +115,7 @@ final class TrueClaimsTest {
                                             ProgramSettings.PERFECT,
                                             folder);
                             return watched(
-                                    RealTimeCluster.start(settings, _ -> {}),
+                                    RealTimeCluster.start(settings, Needs.NONE, _ -> {}),
                                     truth,
                                     Openness.EVERY_CHANGE);
                         });

@@ -10,6 +10,7 @@ import picocli.CommandLine.Parameters;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.docker.engine.EngineException;
+import raft.harness.faults.Needs;
 import raft.harness.files.ShellWords;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.SimOptions;
@@ -120,6 +121,13 @@ public final class UpCommand extends Verb implements ProjectFile.User {
             description =
                     "shortest election timeout; the longest is twice as long (default: 500ms)")
     @Nullable Duration electionTimeout;
+
+    @Option(
+            names = "--plain",
+            description =
+                    "start real nodes without the lab's launcher and disks, which faults of clocks"
+                            + " and disks need")
+    boolean plain;
 
     @Mixin SubjectOptions.All tested = new SubjectOptions.All();
 
@@ -245,6 +253,9 @@ public final class UpCommand extends Verb implements ProjectFile.User {
         if (rough) {
             words.add("--rough");
         }
+        if (plain) {
+            words.add("--plain");
+        }
         ShellWords.add(words, "--spare", spareCount == 0 ? null : spareCount);
         ShellWords.add(words, "--lease", leasePercent);
         ShellWords.add(
@@ -292,6 +303,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                                 usual.withNetwork(ProgramSettings.PERFECT),
                                 true,
                                 false,
+                                plain ? Needs.NONE : Needs.ALL,
                                 environment,
                                 folder,
                                 isSeeded(subject) ? session()::announce : this::progress));

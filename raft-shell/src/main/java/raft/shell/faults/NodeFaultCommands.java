@@ -122,9 +122,7 @@ public final class NodeFaultCommands {
             description = "Break a node's clock: shift it, change its speed, or both.",
             footer = {
                 "",
-                "Only the node's own clock changes, never the machine's. In Docker, a change of"
-                        + " speed restarts the"
-                        + " node.",
+                "Only the node's own clock changes, never the machine's.",
                 "",
                 "Examples:",
                 "  clock n2 +5s",
@@ -232,6 +230,8 @@ public final class NodeFaultCommands {
                 "  log-end          one bit of the log's last record changes",
                 "  log-end BYTES    the log's last BYTES become zeros",
                 "  log-missing      the log is deleted",
+                "  file-cut [BYTES] a file of another store loses its end (default: 300)",
+                "  file-old         a file of another store is replaced by an older copy",
                 "",
                 "After 'power', the node is down until you 'start' it. The faults bit-flip, log-end"
                         + " and log-missing kill the node, damage its log, and start it again.",
@@ -251,7 +251,9 @@ public final class NodeFaultCommands {
                         "power",
                         "bit-flip",
                         "log-end",
-                        "log-missing");
+                        "log-missing",
+                        "file-cut",
+                        "file-old");
 
         @Parameters(
                 index = "0",
@@ -287,6 +289,9 @@ public final class NodeFaultCommands {
                         case "log-end" ->
                                 new FaultAction.DamagedLogEnd(
                                         affected, number == null ? 0 : number);
+                        case "file-cut" ->
+                                new FaultAction.CutFile(affected, number == null ? 300 : number);
+                        case "file-old" -> new FaultAction.OldFile(affected);
                         case "log-missing" -> new FaultAction.MissingLog(affected);
                         default ->
                                 throw new UsageException(

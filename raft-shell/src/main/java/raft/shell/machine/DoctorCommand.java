@@ -9,6 +9,7 @@ import raft.harness.docker.Doctor;
 import raft.harness.docker.Doctor.Finding;
 import raft.harness.docker.Doctor.State;
 import raft.harness.docker.engine.DockerSettings;
+import raft.harness.docker.engine.FaultTools;
 import raft.harness.docker.engine.ProjectFolder;
 import raft.harness.files.FileTools;
 import raft.harness.netns.Namespaces;
@@ -78,6 +79,7 @@ public final class DoctorCommand implements Callable<Integer> {
                             err.flush();
                         }));
         findings.add(namespaces(Namespaces.problem()));
+        findings.add(faultTools(FaultTools.find(err::println).whyNot()));
         findings.add(browser(System.getenv().getOrDefault("PATH", "")));
         boolean fit = isFit(findings);
         PrintWriter out = spec.commandLine().getOut();
@@ -133,6 +135,17 @@ public final class DoctorCommand implements Callable<Integer> {
                 problem.isEmpty() ? State.OK : State.MISSING,
                 false,
                 problem.isEmpty() ? "--run works without containers" : problem,
+                "");
+    }
+
+    /** These programs are needed only for some faults of {@code --run} and {@code --bin}. */
+    static Finding faultTools(String problem) {
+        return new Finding(
+                "fault-tools",
+                problem.isEmpty() ? State.OK : State.MISSING,
+                false,
+                "clock, sync and packet faults without containers: "
+                        + (problem.isEmpty() ? "built; a power loss also needs root" : problem),
                 "");
     }
 

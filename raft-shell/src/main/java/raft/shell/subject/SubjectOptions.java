@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
  */
 public class SubjectOptions {
     /** These options in the order of the help text, under their headings. */
-    public static final List<String> COMPOSE = List.of("--compose", "--services");
+    public static final List<String> COMPOSE = List.of("--compose", "--services", "--data");
 
     public static final List<String> CLIENT =
             List.of(
@@ -48,7 +48,7 @@ public class SubjectOptions {
                     "--not-leader");
 
     public static final List<String> CONTAINERS =
-            List.of("--env", "--startup", "--log-failure", "--no-self-test");
+            List.of("--env", "--startup", "--log-failure", "--files", "--no-self-test");
 
     @Option(
             names = "--bin",
@@ -132,6 +132,20 @@ public class SubjectOptions {
     List<Pattern> logFailures = new ArrayList<>();
 
     @Option(
+            names = "--files",
+            paramLabel = "PATTERN",
+            description =
+                    "files that disk faults may damage, such as '*.wal' (default: those that a node"
+                            + " wrote)")
+    @Nullable String files;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "with --compose: where a node keeps its files, if not in a volume")
+    @Nullable String data;
+
+    @Option(
             names = "--no-self-test",
             description = "start without the short test of another store's client")
     boolean skipsSelfTest;
@@ -183,7 +197,9 @@ public class SubjectOptions {
                         environment,
                         startup,
                         logFailures.stream().map(Pattern::pattern).toList(),
-                        skipsSelfTest));
+                        skipsSelfTest,
+                        files,
+                        data));
     }
 
     /** Returns the choice of a program, without other options. */

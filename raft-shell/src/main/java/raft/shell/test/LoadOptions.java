@@ -9,6 +9,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 import raft.harness.faults.FaultChoice;
+import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.files.ShellWords;
 import raft.harness.run.Pace;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** The options of {@code test} for the clients and the faults. */
 final class LoadOptions {
@@ -48,7 +50,7 @@ final class LoadOptions {
             names = "--faults",
             paramLabel = "LIST",
             completionCandidates = Candidates.Faults.class,
-            description = "what to break (default: " + USUAL_FAULTS + ", where supported)")
+            description = "what to break (default: partition,kill,pause,clock, where supported)")
     @Nullable String givenFaults;
 
     @Option(
@@ -133,7 +135,12 @@ final class LoadOptions {
         faults =
                 givenFaults != null
                         ? givenFaults
-                        : programs.maelstrom.availability != null ? "none" : policy.usualFaults();
+                        : programs.maelstrom.availability != null
+                                ? "none"
+                                : (repeatsEarlierRun(programs)
+                                                ? policy.without(List.of(FaultKind.Family.CLOCK))
+                                                : policy)
+                                        .usualFaults();
         timeout =
                 programs.isGiven()
                         ? programs.timeout(givenTimeout)
@@ -273,14 +280,24 @@ final class LoadOptions {
     }
 
     /**
-     * @param namesFaults whether to name the faults even if the user did not
+     * The command that repeats a program's run of an earlier release names all these options, but
+     * not the faults. It had no clock faults.
      */
-    List<String> words(long seed, boolean namesFaults) {
+    private boolean repeatsEarlierRun(ProgramTest programs) {
+        return programs.isGiven()
+                && Stream.of(
+                                "--workload",
+                                "--time-limit",
+                                "--rate",
+                                "--concurrency",
+                                "--seed",
+                                "--timeout")
+                        .allMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+    }
+
+    List<String> words(long seed) {
         List<String> words = new ArrayList<>(List.of("--workload", workload));
-        ShellWords.add(
-                words,
-                "--faults",
-                plan == null && (givenFaults != null || namesFaults) ? faults : null);
+        ShellWords.add(words, "--faults", plan == null && scenario == null ? faults : null);
         ShellWords.add(
                 words,
                 "--time-limit",

@@ -7,6 +7,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
+import raft.harness.faults.Needs;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Rules;
 import raft.harness.report.Results;
@@ -92,6 +93,7 @@ final class OneTest {
                                         simulation,
                                         load.givenFaults != null,
                                         workload.functions().contains("cas"),
+                                        Needs.of(choice),
                                         Map.of(),
                                         folder,
                                         told),
@@ -212,7 +214,7 @@ final class OneTest {
             ShellWords.add(words, "--nodes", subject.nodes().isEmpty() ? members.size() : null);
         }
         words.addAll(subject.choice().nodes().words());
-        words.addAll(load.words(seed, !programs.isGiven()));
+        words.addAll(load.words(seed));
         words.addAll(subject.choice().variantWords());
         return ShellWords.line(words) + programs.arguments();
     }

@@ -11,6 +11,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import raft.harness.docker.engine.EngineException;
+import raft.harness.faults.FaultChoice;
 import raft.harness.files.ShellWords;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
@@ -319,7 +320,9 @@ public final class TestCommand
                                 : ", workload "
                                         + load.workload
                                         + ", faults "
-                                        + (load.plan == null ? load.faults : "from " + load.plan)
+                                        + (load.plan == null
+                                                ? load.faults.replace(FaultChoice.OPTIONAL, "")
+                                                : "from " + load.plan)
                                         + ", seed "
                                         + chosenSeed));
         return subject;

@@ -17,6 +17,11 @@ import com.github.dockerjava.api.model.Ports;
 import com.github.dockerjava.api.model.RestartPolicy;
 import com.github.dockerjava.api.model.Volume;
 
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.Needs;
+import raft.harness.host.Instruments;
+import raft.harness.host.Tool;
 import raft.harness.system.Deployment;
 import raft.harness.system.ImageSource;
 import raft.harness.system.Placement;
@@ -54,15 +59,15 @@ public final class Containers implements AutoCloseable {
             "trap 'exit 0' TERM INT; while :; do sleep 3600 & wait $!; done";
 
     /**
-     * Folder that both containers of a pod share. It holds the libraries that inject clock and disk
+     * Folder that both containers of a pod share. It holds the tools that inject clock and disk
      * faults (source in the folder docker/faults), and the files that control them.
      */
-    private static final String CONTROL_FOLDER = "/raftlab";
+    static final String CONTROL_FOLDER = "/raftlab";
 
     private static final String CONTROL_SETUP =
-            "mkdir -p /raftlab/clock && cp -r /opt/faults/lib /opt/faults/run /raftlab/ && echo +0"
-                + " > /raftlab/clock/offset && head -c 8320 /dev/zero > /raftlab/disk && chmod 666"
-                + " /raftlab/disk && chmod -R a+rX /raftlab";
+            "cd /raftlab && mkdir -m 777 launcher && mkdir lib && cp"
+                + " /opt/faults/lib/{launcher,libdisk.so} lib && cp /opt/faults/run . && head -c"
+                + " 8320 /dev/zero >disk && chmod 666 disk && : >began && chmod -R a+rX . && cd /";
 
     /**
      * Makes the data volume writable for everyone if root owns it, because the node may run as any
@@ -112,13 +117,23 @@ public final class Containers implements AutoCloseable {
     private final SortedMap<String, Route> routes = new TreeMap<>();
     private final SortedMap<String, Pod> pods = new TreeMap<>();
 
-    public Containers(Engine engine, DockerOptions options, Images.Ready images, Path runFolder) {
+    private final Fittings fittings;
+
+    public Containers(
+            Engine engine,
+            DockerOptions options,
+            Needs needs,
+            Images.Ready images,
+            Path runFolder) {
         this.engine = engine;
         this.options = options;
         this.images = images;
         this.runFolder = runFolder;
         this.labels = new LinkedHashMap<>(Owner.here(options.runId()).labels());
         labels.put(RunningCluster.RECORD, runFolder.toAbsolutePath().toString());
+        this.fittings =
+                new Fittings(
+                        engine, images.net(), isControlled() ? needs.onlyClocks() : needs, labels);
     }
 
     /**
@@ -146,13 +161,18 @@ public final class Containers implements AutoCloseable {
                         deployment.published(entry.getKey(), entry.getValue().ports());
                     }
                 }
-                deployment.start(
+                Deployment.Site site =
                         new Deployment.Site(
                                 engine.host(),
                                 name(""),
                                 labels,
                                 options.environment(),
-                                !engine.isPodman()));
+                                !engine.isPodman());
+                deployment.start(
+                        site,
+                        fittings.areNeeded()
+                                ? Drafts.fit(engine, deployment, site, fittings)
+                                : Map.of());
             } catch (IOException e) {
                 throw new EngineException(String.valueOf(e.getMessage()), e);
             }
@@ -256,7 +276,7 @@ public final class Containers implements AutoCloseable {
         return node + "-data";
     }
 
-    private static String control(String node) {
+    static String control(String node) {
         return node + "-control";
     }
 
@@ -264,7 +284,7 @@ public final class Containers implements AutoCloseable {
     private PodShell startNet(String node) {
         String net = name(net(node));
         String volume = name(data(node));
-        createData(volume);
+        createData(node, volume);
         String control = name(control(node));
         engine.commands().createVolumeCmd().withName(control).withLabels(labels).exec();
         createNet(node, net, volume, control);
@@ -346,7 +366,15 @@ public final class Containers implements AutoCloseable {
         return "\ncat > " + TLS_FOLDER + "/" + file + " <<'PEM'\n" + pem + "PEM";
     }
 
-    private void createData(String volume) {
+    private void createData(String node, String volume) {
+        if (options.deployment() == null) {
+            fittings.keepsFiles(node, Placement.DATA_FOLDER, volume);
+            if (options.dataBytes() > 0) {
+                fittings.forgoPower(node, "a volume of --disk-size cannot lose power");
+            } else if (fittings.createOnLoop(node, volume)) {
+                return;
+            }
+        }
         CreateVolumeCmd create =
                 engine.commands().createVolumeCmd().withName(volume).withLabels(labels);
         if (options.dataBytes() > 0) {
@@ -379,10 +407,7 @@ public final class Containers implements AutoCloseable {
         return options.spares().contains(node);
     }
 
-    /**
-     * Whether faults can control the nodes' clocks and disks. That holds only for our own node:
-     * other images run unchanged.
-     */
+    /** Whether the nodes load the library for disk faults. Only our own node does. */
     private boolean isControlled() {
         return options.system().image() instanceof ImageSource.NodeJar;
     }
@@ -398,6 +423,13 @@ public final class Containers implements AutoCloseable {
         Map<String, String> withNode = new LinkedHashMap<>(labels);
         withNode.put(RunningCluster.NODE, node);
         withNode.put(RunningCluster.PORT, Integer.toString(wanted.port()));
+        List<Bind> binds =
+                new ArrayList<>(
+                        List.of(new Bind(control, new Volume(CONTROL_FOLDER), AccessMode.rw)));
+        // A filesystem comes back after a power loss only if nobody holds it.
+        if (!fittings.isOnLoop(node)) {
+            binds.add(new Bind(volume, new Volume(FILES), AccessMode.rw));
+        }
         HostConfig host =
                 HostConfig.newHostConfig()
                         .withNetworkMode(name("net"))
@@ -406,9 +438,7 @@ public final class Containers implements AutoCloseable {
                         // NET_RAW: the fault that duplicates packets needs a raw socket.
                         .withCapAdd(
                                 Capability.NET_ADMIN, Capability.NET_RAW, Capability.DAC_OVERRIDE)
-                        .withBinds(
-                                new Bind(volume, new Volume(FILES), AccessMode.rw),
-                                new Bind(control, new Volume(CONTROL_FOLDER), AccessMode.rw))
+                        .withBinds(binds)
                         .withSecurityOpts(List.of("no-new-privileges"))
                         .withReadonlyRootfs(true)
                         .withTmpFs(Map.of("/run", "rw,size=4m", "/tmp", "rw,size=4m"))
@@ -476,28 +506,47 @@ public final class Containers implements AutoCloseable {
                                         .map(e -> e.getKey() + "=" + e.getValue())
                                         .toList())
                         .withHostConfig(host);
-        if (!start.command().isEmpty()) {
-            create.withEntrypoint(start.command()).withCmd(List.of());
-        } else if (isControlled()) {
-            List<String> command = new ArrayList<>(List.of("/bin/sh", CONTROL_FOLDER + "/run"));
-            command.addAll(ownCommand());
+        List<String> command =
+                new ArrayList<>(
+                        isControlled() ? List.of("/bin/sh", CONTROL_FOLDER + "/run") : List.of());
+        command.addAll(fittings.launcher(node, images.node()));
+        if (!command.isEmpty() || !start.command().isEmpty()) {
+            command.addAll(
+                    start.command().isEmpty()
+                            ? command(
+                                    engine.commands()
+                                            .inspectImageCmd(images.node())
+                                            .exec()
+                                            .getConfig())
+                            : start.command());
             create.withEntrypoint(command).withCmd(List.of());
         }
         create.exec();
     }
 
-    /** Returns the command that the image itself would start. */
-    private List<String> ownCommand() {
-        ContainerConfig config =
-                engine.commands().inspectImageCmd(images.node()).exec().getConfig();
-        List<String> words = new ArrayList<>();
-        if (config != null && config.getEntrypoint() != null) {
-            words.addAll(List.of(config.getEntrypoint()));
-        }
-        if (config != null && config.getCmd() != null) {
-            words.addAll(List.of(config.getCmd()));
-        }
-        return words;
+    /** Returns the command that an image or a container starts. */
+    static List<String> command(@Nullable ContainerConfig config) {
+        return config == null
+                ? List.of()
+                : Stream.of(config.getEntrypoint(), config.getCmd())
+                        .filter(Objects::nonNull)
+                        .flatMap(Stream::of)
+                        .toList();
+    }
+
+    /** Returns what the lab can reach inside a node. */
+    public Instruments instruments(Pod pod) {
+        String node = pod.node();
+        Tool<PodVolumes> volumes = fittings.volumesOf(node, name(control(node)));
+        String whyNoPower = volumes.value() == null ? volumes.whyNot() : fittings.whyNoPower(node);
+        return new Instruments(
+                pod.controlled(),
+                FILES,
+                pod.controlled() ? "wal-*.log" : "",
+                options.dataBytes() > 0,
+                fittings.launcherOf(node, pod.shell()),
+                new Tool<>(volumes.value(), volumes.whyNot()),
+                whyNoPower.isEmpty() ? Tool.of(volumes.get()) : Tool.missing(whyNoPower));
     }
 
     private String address(String node) {
@@ -572,6 +621,7 @@ public final class Containers implements AutoCloseable {
             ending.add(CompletableFuture.runAsync(() -> end(pod), workers));
         }
         CompletableFuture.allOf(ending.toArray(CompletableFuture[]::new)).join();
+        fittings.close();
         List<String> removed = Cleaner.removeRun(engine, options.runId());
         assert removed != null;
         workers.shutdownNow();

@@ -141,6 +141,11 @@ public final class Images {
         return null;
     }
 
+    /** Returns the tag of the image with the fault tools, which is built if it is missing. */
+    static String tools(Engine engine, Consumer<String> progress) throws IOException {
+        return new Images(engine, progress).bases().net();
+    }
+
     /** If RAFT_NET_IMAGE is set, uses that image for the network containers. */
     private static Ready withOtherNet(Ready made) {
         String told = System.getenv("RAFT_NET_IMAGE");
@@ -306,10 +311,7 @@ public final class Images {
                 Hashes.shortHash(
                         store.definition("bootstrap")
                                 + store.definition("net.Dockerfile")
-                                + store.definition("faults/disk.c")
-                                + store.definition("faults/packets.c")
-                                + store.definition("faults/make")
-                                + store.definition("faults/run"));
+                                + FaultSources.version(store.project()));
         return new Bases(BASE + ":" + version, NET + ":" + version);
     }
 
@@ -317,12 +319,10 @@ public final class Images {
         Path context = Files.createTempDirectory(cache, "context.");
         try {
             Files.writeString(context.resolve("Dockerfile"), netDockerfile);
-            Path faults = Files.createDirectory(context.resolve("faults"));
-            for (String file : List.of("disk.c", "packets.c", "make", "run")) {
-                Files.copy(
-                        definitions.resolve("faults").resolve(file),
-                        faults.resolve(file),
-                        StandardCopyOption.COPY_ATTRIBUTES);
+            for (Path file : FaultSources.of(store.project())) {
+                Path copy = context.resolve(definitions.relativize(file).toString());
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
             }
             store.build(context, Map.of("BASE", DEBIAN), made.net());
         } finally {

@@ -12,8 +12,7 @@ import java.net.InetSocketAddress;
  * @param address IPv4 address in the run's own network; it never changes during the run
  * @param address6 the same for IPv6, or "" if the network has none
  * @param port the port on which the node listens for clients, inside the containers
- * @param controlled whether the node's process was started with the libraries for clock and disk
- *     faults
+ * @param controlled whether the node's process was started with the library for disk faults
  * @param client address at which the harness reaches the client port
  * @param http address at which the harness reaches the status port
  * @param shell shell in the network container

@@ -57,8 +57,8 @@ public enum Chapter {
                                     FaultKind.PAUSE_LEADER,
                                     FaultKind.PAUSE_ONE));
             case LEADER_CHANGES -> add(kinds, Family.PARTITION, Family.PACKETS, Family.PAUSE);
-            case CRASHES -> add(kinds, Family.PARTITION, Family.PACKETS, Family.PAUSE, Family.KILL);
-            case STORM -> add(kinds, Family.values());
+            case CRASHES, STORM ->
+                    add(kinds, Family.PARTITION, Family.PACKETS, Family.PAUSE, Family.KILL);
         }
         return kinds;
     }

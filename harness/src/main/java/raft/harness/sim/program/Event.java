@@ -35,6 +35,9 @@ record Event(long timeNanos, long sequence, long cause, What what) implements Co
     /** The next step of injecting or healing a fault. */
     record Change(FaultChange change) implements What {}
 
+    /** Work of the lab that is due at a time; only in real time. */
+    record Chore(Runnable work) implements What {}
+
     /** The harness observes the nodes. */
     record Look() implements What {}
 

@@ -10,6 +10,7 @@ import raft.harness.program.ProcessStates;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Injects and heals faults in a cluster of programs. A process needs time to start or end, so this
@@ -42,24 +43,28 @@ final class ProcessFaults {
      * killsAll} allows them.
      *
      * @param killsAll whether to kill programs even if they keep their state only in memory
+     * @param ofMachines see {@link Machines#whyNot}
      */
-    static Map<FaultKind, String> impossible(Abilities abilities, boolean killsAll) {
+    static Map<FaultKind, String> impossible(
+            Abilities abilities, boolean killsAll, Function<FaultAction, String> ofMachines) {
         boolean forgets = !abilities.disk() && !killsAll;
         return FaultKind.impossible(
                 action ->
                         forgets && ends(action)
                                 ? "the program does not say that it saves its state, so a kill"
                                         + " could lose all data; '--faults kill' kills it anyway"
-                                : reason(action));
+                                : reason(action, ofMachines));
     }
 
     private static boolean ends(FaultAction action) {
         return action instanceof FaultAction.Kill
                 || action instanceof FaultAction.Stop
-                || action instanceof FaultAction.RollingRestart;
+                || action instanceof FaultAction.RollingRestart
+                || action instanceof FaultAction.DiskErrors
+                || action instanceof FaultAction.FailedSync;
     }
 
-    private static String reason(FaultAction action) {
+    private static String reason(FaultAction action, Function<FaultAction, String> ofMachines) {
         return switch (action) {
             case FaultAction.PacketCorruption _ ->
                     "messages are lines of JSON, which arrive whole or not at all";
@@ -70,8 +75,7 @@ final class ProcessFaults {
             case FaultAction.Stop _ -> "";
             case FaultAction.Pause _ -> "";
             case FaultAction.RollingRestart _ -> "";
-            case FaultAction.Clock _ ->
-                    "the lab cannot change the clocks of programs started with --bin";
+            case FaultAction.Clock _, FaultAction.OfSyncs _ -> ofMachines.apply(action);
             case FaultAction.Disk _ ->
                     "the lab cannot damage the disks of programs started with --bin";
             case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
@@ -87,7 +91,7 @@ final class ProcessFaults {
      */
     void turn(Event.FaultChange change, LinkFaults links) {
         FaultAction action = change.fault.action();
-        String reason = reason(action);
+        String reason = reason(action, cluster.machines()::whyNot);
         if (!reason.isEmpty()) {
             done(change, Status.SKIPPED, List.of(reason));
             return;
@@ -98,6 +102,19 @@ final class ProcessFaults {
                             ? links.inject(change.fault, cluster.nowNanos())
                             : links.heal(change.fault);
             done(change, Status.INSTALLED, List.of(evidence));
+            return;
+        }
+        List<String> machines =
+                action instanceof FaultAction.Clock clock
+                        ? clock.nodes()
+                        : action instanceof FaultAction.OfSyncs syncs ? syncs.nodes() : List.of();
+        if (!machines.isEmpty()) {
+            FaultOutcome outcome = cluster.machines().turn(change, named(machines));
+            if (outcome == null) {
+                cluster.later(LOOK_EVERY_NANOS, new Event.Change(change));
+            } else {
+                done(change, outcome.status(), outcome.evidence());
+            }
             return;
         }
         boolean first = !change.begun;
@@ -123,7 +140,10 @@ final class ProcessFaults {
                     default -> true; // A link fault that names no link.
                 };
         if (over) {
-            done(change, status(change), evidence(action));
+            done(
+                    change,
+                    status(change, cluster.nowNanos() - change.sinceNanos > SIGNAL_NANOS),
+                    evidence(action));
         } else {
             cluster.later(LOOK_EVERY_NANOS, new Event.Change(change));
         }
@@ -153,15 +173,20 @@ final class ProcessFaults {
         return count.stopped() + " of " + node + "'s " + count.all() + " processes are frozen";
     }
 
-    /** Returns whether the state of the processes proves a change that is over. */
-    private Status status(Event.FaultChange change) {
+    /**
+     * Returns whether the state of the processes proves a change that is over.
+     *
+     * @param late whether it may be over only because the time is up. Otherwise a second look could
+     *     mislead: a traced process often stops for a moment
+     */
+    private Status status(Event.FaultChange change, boolean late) {
         if (!(change.fault.action() instanceof FaultAction.Pause(List<String> names))) {
             return Status.INSTALLED;
         }
         List<ProgramNode> nodes = named(names);
         boolean hitNothing =
                 change.inject && nodes.stream().allMatch(node -> cluster.states(node).all() == 0);
-        return !hitNothing && nodes.stream().allMatch(this::isAsWanted)
+        return !hitNothing && (!late || nodes.stream().allMatch(this::isAsWanted))
                 ? Status.INSTALLED
                 : Status.INDETERMINATE;
     }

@@ -175,9 +175,11 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     abstract void give(ProgramNode node, Message message);
 
     /** Returns the time that the lab tells a node. */
-    long clockMillis(ProgramNode node) {
-        return nowNanos() / 1_000_000;
+    final long clockMillis(ProgramNode node) {
+        return node.clock.read(nowNanos()) / 1_000_000;
     }
+
+    abstract Machines machines();
 
     final Init init(ProgramNode node) {
         long seed = Keyed.key(settings.seed(), Purpose.PROGRAM, node.number, 0, node.life) >>> 33;
@@ -228,7 +230,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
 
     @Override
     public Map<FaultKind, String> impossible() {
-        return ProcessFaults.impossible(settings.abilities(), settings.killsAll());
+        return ProcessFaults.impossible(
+                settings.abilities(), settings.killsAll(), machines()::whyNot);
     }
 
     @Override
@@ -249,6 +252,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     @Override
     public void healAll() {
         links.healAll();
+        machines().healAll();
         for (ProgramNode node : nodes) {
             if (node.pauseCount > 0) {
                 node.pauseCount = 0;
@@ -534,6 +538,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
                 }
             }
             case Event.Wake wake -> wake(wake);
+            case Event.Chore(Runnable work) -> work.run();
             case Event.InitDue(ProgramNode node, int life) -> {
                 if (node.life == life && !node.ready && isRunning(node) && node.pauseCount == 0) {
                     broken(

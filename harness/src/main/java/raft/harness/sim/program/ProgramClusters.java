@@ -1,6 +1,7 @@
 package raft.harness.sim.program;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.faults.Needs;
 
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -17,10 +18,10 @@ public final class ProgramClusters {
      * @param remarks receives warnings for the user, one sentence each
      * @throws IOException if a node does not start; the message is one sentence
      */
-    public static Cluster start(ProgramSettings settings, Consumer<String> remarks)
+    public static Cluster start(ProgramSettings settings, Needs needs, Consumer<String> remarks)
             throws IOException {
         return settings.abilities().steps()
                 ? StepCluster.start(settings, remarks)
-                : RealTimeCluster.start(settings, remarks);
+                : RealTimeCluster.start(settings, needs, remarks);
     }
 }

@@ -18,6 +18,14 @@ final class ProgramNode {
 
     int pauseCount;
 
+    /** Number of faults that make its syncs fail. */
+    int failingCount;
+
+    /** Whether the current process is right if it ends, because a sync may have failed. */
+    boolean mayEnd;
+
+    final NodeClock clock = new NodeClock();
+
     /** Number of processes that the node has had. */
     int life;
 

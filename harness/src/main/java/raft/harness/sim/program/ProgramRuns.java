@@ -236,7 +236,8 @@ public final class ProgramRuns {
     }
 
     private FaultPlan plan(long seed, List<String> members, long runMillis, Set<FaultKind> wanted) {
-        Map<FaultKind, String> impossible = ProcessFaults.impossible(abilities, false);
+        Map<FaultKind, String> impossible =
+                ProcessFaults.impossible(abilities, false, VirtualMachines::reason);
         List<FaultKind> kinds =
                 Stream.of(FaultKind.values())
                         .filter(wanted::contains)

@@ -3,6 +3,7 @@ package raft.harness.sim.program;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
+import raft.harness.faults.Needs;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Rules;
 import raft.harness.os.Signal;
@@ -70,6 +71,7 @@ public final class RealTimeCluster extends ProgramCluster {
     private long startNanos = System.nanoTime();
     private final BlockingQueue<Incoming> incoming = new ArrayBlockingQueue<>(INCOMING_MAX);
     private final List<@Nullable Life> lives = new ArrayList<>();
+    private final RealMachines machines;
     private volatile boolean closed;
 
     /** Something that a process did. */
@@ -112,9 +114,9 @@ public final class RealTimeCluster extends ProgramCluster {
      *
      * @throws IOException if a node does not start; the message is one sentence
      */
-    public static RealTimeCluster start(ProgramSettings settings, Consumer<String> remarks)
-            throws IOException {
-        RealTimeCluster cluster = new RealTimeCluster(settings, remarks);
+    public static RealTimeCluster start(
+            ProgramSettings settings, Needs needs, Consumer<String> remarks) throws IOException {
+        RealTimeCluster cluster = new RealTimeCluster(settings, needs, remarks);
         boolean ready = false;
         try {
             cluster.nodes.forEach(cluster::start);
@@ -142,9 +144,16 @@ public final class RealTimeCluster extends ProgramCluster {
         }
     }
 
-    private RealTimeCluster(ProgramSettings settings, Consumer<String> remarks) throws IOException {
+    private RealTimeCluster(ProgramSettings settings, Needs needs, Consumer<String> remarks)
+            throws IOException {
         super(settings, remarks);
         nodes.forEach(_ -> lives.add(null));
+        this.machines = new RealMachines(this, needs);
+    }
+
+    @Override
+    Machines machines() {
+        return machines;
     }
 
     @Override
@@ -229,7 +238,12 @@ public final class RealTimeCluster extends ProgramCluster {
             case Incoming.Garbage(Life _, String problem) -> broken(node + " " + problem);
             case Incoming.Ended(Life life) -> {
                 // If a fault is stopping this node, isRunning() cleans up instead.
-                if (current && node.killCount == 0) {
+                if (current && node.mayEnd) {
+                    kill(node);
+                    if (node.failingCount == 0 && node.killCount == 0) {
+                        start(node);
+                    }
+                } else if (current && node.killCount == 0) {
                     lives.set(node.number, null);
                     broken(
                             node
@@ -261,10 +275,11 @@ public final class RealTimeCluster extends ProgramCluster {
     @Override
     void start(ProgramNode node) {
         node.life++;
+        node.mayEnd = node.failingCount > 0;
         node.state.restarted(utcMillis());
         NodeProcess process;
         try {
-            process = new NodeProcess(settings.program(), node.name, settings.folder());
+            process = new NodeProcess(machines.program(node), node.name, settings.folder());
         } catch (IOException e) {
             broken(node + " could not be started: " + e.getMessage());
             return;

@@ -37,6 +37,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
 
     private final List<Seat> seats = new ArrayList<>();
     private final StepRules stepRules;
+    private final Machines machines = new VirtualMachines(this);
     private long nowNanos;
     private long eventCount;
     private long digest;
@@ -58,9 +59,6 @@ public class StepCluster extends ProgramCluster implements Steppable {
 
         /** When the program wants to be woken, on its own clock. */
         long wakeMillis = Long.MAX_VALUE;
-
-        /** How far the program's clock is ahead, because the user fired timers early. */
-        long aheadNanos;
 
         Seat(StepNode steps) {
             this.steps = steps;
@@ -174,13 +172,24 @@ public class StepCluster extends ProgramCluster implements Steppable {
      * be woken at once would stop virtual time.
      */
     private void sleep(ProgramNode node, JsonNode wake) {
-        long timer = ++seat(node).timer;
         seat(node).wakeMillis = wake.isNumber() ? wake.asLong() : Long.MAX_VALUE;
-        if (wake.isNumber()) {
+        resetTimer(node);
+    }
+
+    /** Sets the timer anew, because the program has asked for that or its clock has changed. */
+    final void resetTimer(ProgramNode node) {
+        long timer = ++seat(node).timer;
+        long wakeMillis = seat(node).wakeMillis;
+        if (wakeMillis != Long.MAX_VALUE) {
             plan(
-                    Math.max(wake.asLong() * MILLI - seat(node).aheadNanos, nowNanos + MILLI),
+                    Math.max(node.clock.when(wakeMillis * MILLI), nowNanos + MILLI),
                     new Event.Wake(node, node.life, timer));
         }
+    }
+
+    @Override
+    final Machines machines() {
+        return machines;
     }
 
     @Override
@@ -264,11 +273,6 @@ public class StepCluster extends ProgramCluster implements Steppable {
     }
 
     @Override
-    long clockMillis(ProgramNode node) {
-        return (nowNanos + seat(node).aheadNanos) / MILLI;
-    }
-
-    @Override
     long clientDelay(Request request) {
         long draw =
                 Keyed.key(settings.seed(), Purpose.CLIENT, request.askedCount, 0, ++clientDraws);
@@ -307,7 +311,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
                     request.ended || request.id != id;
             case Event.Delivery(ProgramNode to, Message _) -> !to.ready;
             case Event.InitDue _ -> true;
-            case Event.Change _, Event.Look _ -> false;
+            case Event.Change _, Event.Look _, Event.Chore _ -> false;
         };
     }
 
@@ -415,7 +419,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
                     }
                     case Event.Reply _, Event.GiveUp _ -> Sort.CLIENT;
                     case Event.Change _ -> Sort.FAULT;
-                    case Event.InitDue _, Event.Look _ -> Sort.OTHER;
+                    case Event.InitDue _, Event.Look _, Event.Chore _ -> Sort.OTHER;
                 };
         return new Occurrence(
                 event.sequence(),
@@ -445,6 +449,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
             case Event.Change(Event.FaultChange change) ->
                     (change.inject ? "inject " : "heal ") + change.fault.action();
             case Event.InitDue due -> due.node() + " reaches the deadline for answering init";
+            case Event.Chore _ -> "the harness works";
             case Event.Look() -> "the harness reads the nodes' status";
         };
     }
@@ -504,7 +509,8 @@ public class StepCluster extends ProgramCluster implements Steppable {
         }
         agenda.remove(found);
         if (found.what() instanceof Event.Wake wake) {
-            seat(wake.node()).aheadNanos += Math.max(0, found.timeNanos() - nowNanos);
+            NodeClock clock = wake.node().clock;
+            clock.jump(clock.read(Math.max(found.timeNanos(), nowNanos)) - clock.read(nowNanos));
         }
         happen(found.at(nowNanos));
         return true;

@@ -249,6 +249,8 @@ final class SimFaults {
                                         : disk.zeroLogEnd(zeroedBytes),
                         evidence);
             }
+            case FaultAction.CutFile _, FaultAction.OldFile _ ->
+                    throw new IllegalStateException(FaultAction.ONLY_OTHER_STORES);
             case FaultAction.MissingLog(List<String> names) -> {
                 return damageLogs(names, (disk, _) -> disk.deleteLog(), evidence);
             }

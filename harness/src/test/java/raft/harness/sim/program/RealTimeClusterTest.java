@@ -21,6 +21,7 @@ import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.Link;
+import raft.harness.faults.Needs;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Rules;
 import raft.harness.program.Abilities;
@@ -58,6 +59,7 @@ class RealTimeClusterTest {
                                 true,
                                 ProgramSettings.PERFECT,
                                 folder),
+                        Needs.NONE,
                         remarks::add);
         started = cluster;
         return cluster;

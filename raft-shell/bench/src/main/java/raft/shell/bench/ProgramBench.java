@@ -1,5 +1,6 @@
 package raft.shell.bench;
 
+import raft.harness.faults.Needs;
 import raft.harness.files.FileTools;
 import raft.harness.program.Abilities;
 import raft.harness.program.Program;
@@ -100,7 +101,9 @@ public final class ProgramBench {
         Path folder = Files.createTempDirectory("raftlab-bench");
         try (RealTimeCluster cluster =
                 RealTimeCluster.start(
-                        settings(folder, inFlight, false, ProgramSettings.PERFECT), _ -> {})) {
+                        settings(folder, inFlight, false, ProgramSettings.PERFECT),
+                        Needs.NONE,
+                        _ -> {})) {
             run(cluster, WARM_UP_NANOS);
             long count = cluster.messageCount();
             long startNanos = cluster.nowNanos();

@@ -1,0 +1,99 @@
+package raft.harness.docker.engine;
+
+import com.github.dockerjava.api.model.Capability;
+import com.github.dockerjava.api.model.Device;
+import com.github.dockerjava.api.model.HostConfig;
+import com.github.dockerjava.api.model.Volume;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Volumes whose power can be cut: each is an ext4 image on a loop device. One container holds the
+ * images and keeps the devices open. So the kernel frees them when the run's containers are
+ * removed, by whomever. Thread-safe.
+ */
+public final class LoopVolumes implements AutoCloseable {
+    /**
+     * A long time between commits, and no flush for a rename, so that only the node's own syncs
+     * save data.
+     */
+    public static final String MOUNT_OPTIONS = "noatime,commit=3600,noauto_da_alloc,noinit_itable";
+
+    private static final long COMMAND_MILLIS = 60_000;
+
+    private final Engine engine;
+    private final Errands errands;
+    private final Map<String, String> labels;
+    private @Nullable PodShell keeper;
+    private String problem = "";
+
+    public LoopVolumes(Engine engine, Errands errands, Map<String, String> labels) {
+        this.engine = engine;
+        this.errands = errands;
+        this.labels = labels;
+    }
+
+    /** Returns the name of a volume's image, which docker/faults/powercut.c demands. */
+    static String image(String volume) {
+        return volume + ".power";
+    }
+
+    /**
+     * Creates a volume whose name begins with "raftlab-". Returns why this machine does not allow
+     * that, or "".
+     */
+    public synchronized String create(String volume) {
+        if (!problem.isEmpty()) {
+            return problem;
+        }
+        try {
+            keeper = keeper == null ? startKeeper() : keeper;
+            String file = "/images/" + image(volume);
+            String device =
+                    keeper.check(
+                                    ". /opt/faults/power && make_image "
+                                            + file
+                                            + " && attach "
+                                            + file,
+                                    COMMAND_MILLIS)
+                            .strip();
+            engine.commands()
+                    .createVolumeCmd()
+                    .withName(volume)
+                    .withLabels(labels)
+                    .withDriverOpts(Map.of("type", "ext4", "device", device, "o", MOUNT_OPTIONS))
+                    .exec();
+        } catch (IOException | RuntimeException e) {
+            problem =
+                    "a power loss needs loop devices, which this engine does not give to containers"
+                            + " ("
+                            + Engine.rootMessage(e)
+                            + ")";
+        }
+        return problem;
+    }
+
+    private PodShell startKeeper() {
+        String id =
+                errands.create(
+                        List.of("sh", "-c", Containers.NET_LOOP),
+                        HostConfig.newHostConfig()
+                                .withCapAdd(Capability.MKNOD)
+                                .withDevices(Device.parse("/dev/loop-control"))
+                                .withDeviceCgroupRules(List.of("b 7:* rwm")),
+                        new Volume("/images"));
+        engine.commands().startContainerCmd(id).exec();
+        return new PodShell(engine, id);
+    }
+
+    @Override
+    public synchronized void close() {
+        if (keeper != null) {
+            keeper.close();
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package raft.harness.host;
+
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultOutcome;
+import raft.harness.faults.FaultOutcome.Status;
+import raft.harness.faults.Findings;
+import raft.harness.launcher.Adjustment;
+import raft.harness.launcher.Launcher;
+
+import java.io.IOException;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Injects the faults of clocks and syncs into one node, through its {@link Launcher}. Thread-safe.
+ */
+final class Launched {
+    private static final long PAUSE_NANOS = 25_000_000;
+
+    private final NodeHost host;
+
+    Launched(NodeHost host) {
+        this.host = host;
+    }
+
+    FaultOutcome inject(long fault, FaultAction action) {
+        return change(fault, action, true);
+    }
+
+    FaultOutcome heal(long fault, FaultAction action) {
+        return change(fault, action, false);
+    }
+
+    private FaultOutcome change(long fault, FaultAction action, boolean injects) {
+        try {
+            Adjustment change =
+                    new Adjustment(
+                            host.instruments().launcher().get(),
+                            host.node(),
+                            fault,
+                            action,
+                            injects);
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(PAUSE_NANOS);
+                FaultOutcome outcome = change.look(host.process().state().running());
+                if (outcome != null) {
+                    return outcome;
+                }
+            }
+            throw new IOException("interrupted");
+        } catch (IOException | RuntimeException e) {
+            return Findings.of(
+                    Status.INDETERMINATE,
+                    "the launcher of " + host.node() + " failed: " + Failures.rootMessage(e));
+        }
+    }
+
+    void removeAll() {
+        Launcher launcher = host.instruments().launcher().value();
+        if (launcher != null) {
+            launcher.removeAll();
+        }
+    }
+}

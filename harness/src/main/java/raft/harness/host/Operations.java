@@ -1,0 +1,208 @@
+package raft.harness.host;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.FaultOutcome;
+import raft.harness.faults.FaultOutcome.Status;
+import raft.harness.faults.Findings;
+import raft.harness.protocol.StatusProbe;
+import raft.harness.system.Operator;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * Changes the members and the leader of another store through its {@link Operator}, and proves each
+ * change. Only one member is away at a time. Call this class from one {@link Lane}.
+ */
+final class Operations {
+    private static final long EFFECT_NANOS = 15_000_000_000L;
+    private static final long PAUSE_NANOS = 200_000_000;
+    private static final long STATUS_MILLIS = 1_000;
+
+    /** What the lab does to the process of a node that returns. */
+    interface Returns {
+        /** Ends the node and deletes its files. */
+        FaultOutcome empty(long fault, String node);
+
+        /** Starts the node unless it runs. */
+        FaultOutcome start(long fault, String node);
+    }
+
+    /** How far the absence of a member has come. */
+    private enum Stage {
+        ASKED,
+        REMOVED,
+        PREPARED
+    }
+
+    private record Absence(long fault, String node, Stage stage) {}
+
+    private interface Attempt {
+        /**
+         * @param via the leader, or else any node that answers
+         */
+        boolean succeeds(String via) throws IOException;
+    }
+
+    private final Supplier<Operator> operator;
+    private final StatusProbe statuses;
+    private final Returns returns;
+    private @Nullable Absence absence;
+    private List<String> members = List.of();
+    private String problem = "";
+    private int turn;
+
+    Operations(Supplier<Operator> operator, StatusProbe statuses, Returns returns) {
+        this.operator = operator;
+        this.statuses = statuses;
+        this.returns = returns;
+    }
+
+    FaultOutcome transfer(String to) {
+        String[] from = {""};
+        boolean leads =
+                repeat(
+                        "",
+                        via -> {
+                            if (via.equals(to) && isLeader(to)) {
+                                return true;
+                            }
+                            if (isLeader(via)) {
+                                from[0] = via;
+                                operator.get().transfer(via, to);
+                            }
+                            return false;
+                        });
+        return !leads
+                ? Findings.of(Status.INDETERMINATE, to + " does not lead" + problem)
+                : from[0].isEmpty()
+                        ? Findings.of(Status.INDETERMINATE, to + " led before it was asked to")
+                        : Findings.of(
+                                Status.INSTALLED,
+                                from[0] + " was asked to hand over, and " + to + " leads");
+    }
+
+    FaultOutcome remove(long fault, String node) {
+        if (absence != null) {
+            return Findings.of(Status.SKIPPED, absence.node + " is still removed");
+        }
+        if (!repeat(node, via -> isMember(via, node))) {
+            return Findings.of(Status.SKIPPED, node + " is not known to be a member" + problem);
+        }
+        List<String> before = members;
+        if (before.size() < 3) {
+            return Findings.of(
+                    Status.SKIPPED,
+                    "none of " + before + " can be removed: at least two members must stay");
+        }
+        absence = new Absence(fault, node, Stage.ASKED);
+        boolean gone =
+                repeat(
+                        node,
+                        via -> {
+                            if (isMember(via, node)) {
+                                operator.get().remove(via, node);
+                            }
+                            return !isMember(via, node);
+                        });
+        absence = new Absence(fault, node, gone ? Stage.REMOVED : Stage.ASKED);
+        return Findings.of(
+                gone ? Status.INSTALLED : Status.INDETERMINATE,
+                "the members are " + members + ", previously " + before + (gone ? "" : problem));
+    }
+
+    /**
+     * Adds the node that this fault removed. If the outcome is not {@code INSTALLED}, the caller
+     * may try again.
+     */
+    FaultOutcome restore(long fault) {
+        if (absence == null || absence.fault != fault) {
+            return Findings.of(Status.SKIPPED, "this fault removed no member");
+        }
+        String node = absence.node;
+        if (absence.stage == Stage.ASKED
+                && !repeat(node, via -> isMember(via, node) || !members.isEmpty())) {
+            return Findings.of(Status.INDETERMINATE, "the members are unknown" + problem);
+        }
+        if (absence.stage == Stage.REMOVED
+                || (absence.stage == Stage.ASKED && !members.contains(node))) {
+            FaultOutcome emptied =
+                    operator.get().rejoinsEmpty()
+                            ? returns.empty(fault, node)
+                            : returns.start(fault, node);
+            if (emptied.status() != Status.INSTALLED) {
+                return emptied;
+            }
+            absence = new Absence(fault, node, Stage.PREPARED);
+        }
+        boolean added =
+                repeat(
+                        node,
+                        via -> {
+                            if (!isMember(via, node)) {
+                                operator.get().add(via, node);
+                            }
+                            return isMember(via, node);
+                        });
+        if (!added) {
+            return Findings.of(Status.INDETERMINATE, "the members are " + members + problem);
+        }
+        FaultOutcome outcome =
+                Findings.all(
+                        List.of(
+                                Findings.of(Status.INSTALLED, "the members are " + members),
+                                returns.start(fault, node)));
+        absence = outcome.status() == Status.INSTALLED ? null : absence;
+        return outcome;
+    }
+
+    void restoreAll() {
+        if (absence != null) {
+            var _ = restore(absence.fault);
+        }
+    }
+
+    private boolean isMember(String via, String node) throws IOException {
+        members = operator.get().members(via).stream().sorted().toList();
+        return members.contains(node);
+    }
+
+    private boolean isLeader(String node) {
+        return statuses.askNow(node, STATUS_MILLIS).isLeader();
+    }
+
+    /**
+     * Repeats an attempt until it succeeds or the time is up. It never goes through the node {@code
+     * except}.
+     */
+    private boolean repeat(String except, Attempt attempt) {
+        long deadline = System.nanoTime() + EFFECT_NANOS;
+        problem = "";
+        while (System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
+            List<NodeStatus> up =
+                    statuses.statuses(STATUS_MILLIS).join().stream()
+                            .filter(status -> status.reachable() && !status.node().equals(except))
+                            .toList();
+            try {
+                if (!up.isEmpty()
+                        && attempt.succeeds(
+                                up.stream()
+                                        .filter(NodeStatus::isLeader)
+                                        .max(Comparator.comparingLong(NodeStatus::term))
+                                        .orElse(up.get(turn++ % up.size()))
+                                        .node())) {
+                    return true;
+                }
+            } catch (IOException e) {
+                problem = "; the last error: " + e.getMessage();
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+        return false;
+    }
+}

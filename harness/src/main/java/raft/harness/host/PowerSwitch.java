@@ -1,0 +1,18 @@
+package raft.harness.host;
+
+import java.io.IOException;
+
+/** The power of the filesystems that hold one node's files. */
+public interface PowerSwitch {
+    /** Writes all their data to the disk. */
+    void flush() throws IOException;
+
+    /** Shuts them down without a flush. The node must be paused. */
+    void cut() throws IOException;
+
+    /**
+     * Mounts them again after the node has ended. Returns whether a file that was written just
+     * before the cut is lost.
+     */
+    boolean restore() throws IOException;
+}
