@@ -87,6 +87,7 @@ void syncs_hold(pid_t thread);
 int64_t syncs_release(int64_t now);
 
 /* control.c */
-void control_read(const char *folder);
-void control_answer(const char *folder, long number);
-void control_complain(const char *folder, const char *problem);
+extern const char *control_folder;
+void control_read(void);
+void control_answer(void);
+void control_complain(const char *problem);

@@ -21,7 +21,6 @@
 #define IF(test, value, yes, no) BPF_JUMP(BPF_JMP | test | BPF_K, value, yes, no)
 #define ANSWER(traced) BPF_STMT(BPF_RET | BPF_K, (traced) ? SECCOMP_RET_TRACE : SECCOMP_RET_ALLOW)
 
-static const char *folder;
 static int with_clocks, with_syncs;
 static pid_t program;
 
@@ -61,7 +60,7 @@ static void stopped(pid_t thread, int status) {
     if (timeouts_convert(thread, &r)) resume = PTRACE_SYSCALL;
   } else if (event == PTRACE_EVENT_EXEC && with_clocks) {
     const char *problem = clocks_adopt(thread);
-    if (problem && thread == program) control_complain(folder, problem);
+    if (problem && thread == program) control_complain(problem);
   } else if (event == PTRACE_EVENT_FORK && with_clocks && !ptrace(PTRACE_GETEVENTMSG, thread, 0, &born)) {
     clocks_adopt(born);
   } else if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) {
@@ -81,7 +80,7 @@ static void trace(void) {
   for (int64_t control_at = 0;;) {
     int status;
     int64_t now = true_time(CLOCK_MONOTONIC);
-    if (now >= control_at) control_read(folder), control_at = now + CONTROL_NANOS;
+    if (now >= control_at) control_read(), control_at = now + CONTROL_NANOS;
     pid_t thread = waitpid(-1, &status, __WALL | WNOHANG);
     if (thread < 0) return;
     if (thread > 0 && WIFSTOPPED(status)) stopped(thread, status);
@@ -106,7 +105,6 @@ static int become_tracer(int channel) {
   if (ptrace(PTRACE_SEIZE, program, 0, options) || write(channel, &number, sizeof number) < 0) return 1;
   close(channel);
   trace();
-  control_answer(folder, 0);
   return 0;
 }
 
@@ -125,9 +123,9 @@ static int start_tracer(void) {
 
 int main(int count, char **words) {
   if (count < 4) return fputs("usage: launcher FOLDER clocks|syncs|clocks,syncs PROGRAM ARGUMENT...\n", stderr), 125;
-  folder = words[1], with_clocks = !!strstr(words[2], "clocks"), with_syncs = !!strstr(words[2], "syncs"), program = getpid();
-  if (!start_tracer()) control_complain(folder, "tracing a process (ptrace) is not allowed");
-  else if (filter_calls()) control_complain(folder, "filtering system calls (seccomp) is not allowed");
+  control_folder = words[1], with_clocks = !!strstr(words[2], "clocks"), with_syncs = !!strstr(words[2], "syncs"), program = getpid();
+  if (!start_tracer()) control_complain("tracing a process (ptrace) is not allowed");
+  else if (filter_calls()) control_complain("filtering system calls (seccomp) is not allowed");
   execvp(words[3], words + 3);
   fprintf(stderr, "%s: %s\n", words[3], strerror(errno));
   return 127;

@@ -24,7 +24,7 @@ static void let_go(pid_t thread) {
     ptrace(PTRACE_SETREGSET, thread, NT_ARM_SYSTEM_CALL, &(struct iovec){&(int){-1}, sizeof(int)});
 #endif
     RESULT(r) = -EIO;
-    if (!registers(PTRACE_SETREGSET, thread, &r)) fails_next = 0, syncs_failed++;
+    if (!registers(PTRACE_SETREGSET, thread, &r)) fails_next = 0, syncs_failed++, control_answer();
   }
   ptrace(PTRACE_CONT, thread, 0, 0);
 }

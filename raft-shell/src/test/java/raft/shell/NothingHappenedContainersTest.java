@@ -50,13 +50,13 @@ final class NothingHappenedContainersTest {
                         .getFirst();
         Path context = Files.createDirectories(folder.resolve("context"));
         Files.writeString(context.resolve("true"), "#!/bin/sh\nexit 0\n");
-        Files.writeString(context.resolve("run"), "#!/bin/sh\nexec \"$@\"\n");
+        Files.writeString(context.resolve("run"), "#!/bin/sh\nshift 2\nexec \"$@\"\n");
         Files.writeString(
                 context.resolve("Dockerfile"),
                 "FROM "
                         + net
                         + "\nCOPY true run /tmp/\n"
-                        + "RUN chmod 755 /tmp/true /tmp/run && cp /tmp/run /opt/faults/run"
+                        + "RUN chmod 755 /tmp/true /tmp/run && cp /tmp/run /opt/faults/lib/launcher"
                         + " && for tool in iptables iptables-restore ip6tables ip6tables-restore;"
                         + " do rm -f /usr/sbin/$tool; cp /tmp/true /usr/sbin/$tool; done\n");
         CommandRun.lines("docker", "build", "-t", IMAGE, context.toString());

@@ -52,6 +52,31 @@ memory = {}
 (socketserver.ThreadingTCPServer(("localhost", 80), Redis) if sys.argv[1:] else socketserver.TCPServer(("localhost", 80), Http)).serve_forever()
 """;
 
+    private static final String LOGGING_STORE =
+"""
+import os, socketserver
+log = open("log", "a+", buffering=1)
+log.seek(0)
+values = dict(line.split() for line in log if len(line.split()) == 2)
+class Lines(socketserver.StreamRequestHandler):
+    def handle(self):
+        for line in self.rfile:
+            key, *value = line.decode().split()
+            if value:
+                log.write(line.decode())
+                SAVE
+                values[key] = value[0]
+            self.wfile.write(values.get(key, "").encode() + b"\\n")
+socketserver.ThreadingTCPServer.allow_reuse_address = True
+socketserver.ThreadingTCPServer(("localhost", 80), Lines).serve_forever()
+""";
+
+    private static final String LINE_CLIENT =
+"""
+import raftlab
+raftlab.serve(read=lambda node, key: node.ask(key), write=lambda node, key, value: node.ask(key + " " + value))
+""";
+
     @TempDir private Path folder;
 
     @BeforeAll
@@ -103,6 +128,35 @@ memory = {}
         assertThat(test.status()).as("%s", test).isEqualTo(1);
         assertThat(JsonMapper.shared().readTree(test.out()).get("linearizability").asString())
                 .isEqualTo("violation");
+    }
+
+    private Commands.Ended losePower(String store) throws IOException {
+        assumeTrue(
+                System.getProperty("user.name").equals("root"),
+                "a power loss without containers needs root");
+        Path project = Files.createDirectory(folder.resolve("project"));
+        Files.writeString(project.resolve("store.py"), LOGGING_STORE.replace("SAVE", store));
+        Files.writeString(project.resolve("client.py"), LINE_CLIENT);
+        return test(
+                "--nodes 1 --faults disk-lost-writes --time-limit 4s --rate 20 --concurrency 1"
+                        + " --workload register:cas=off,keys=20 --port 80 --workdir "
+                        + project,
+                "--run",
+                "python3 store.py",
+                "--client",
+                "python3 " + project.resolve("client.py"));
+    }
+
+    @Test
+    void powerLossFindsAMissingSync() throws IOException {
+        Commands.Ended test = losePower("pass");
+        assertThat(test.out()).as("%s", test).contains("\"linearizability\":\"violation\"");
+    }
+
+    @Test
+    void storeThatSyncsSurvivesAPowerLoss() throws IOException {
+        Commands.Ended test = losePower("os.fsync(log.fileno())");
+        assertThat(test.status()).as("%s", test).isZero();
     }
 
     @Test

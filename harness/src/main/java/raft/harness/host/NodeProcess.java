@@ -64,6 +64,12 @@ final class NodeProcess {
     private final BooleanSupplier isEndangered;
     private volatile boolean mayRefuse;
 
+    /**
+     * Whether the lab could not bring the node's disk back after a power loss. Nothing that follows
+     * is the node's fault.
+     */
+    private volatile boolean isSpoiled;
+
     /** Whether the end of the current process is explained by a signal, or already in exits. */
     private volatile boolean accounted;
 
@@ -225,11 +231,14 @@ final class NodeProcess {
                     if (!before.paused()) {
                         control.pause();
                     }
+                    boolean wasSpoiled = isSpoiled;
+                    isSpoiled = true;
                     try {
                         power.cut();
                     } finally {
                         killed = killNow(fault);
                         lost = power.restore();
+                        isSpoiled = wasSpoiled || !lost;
                     }
                     return Findings.all(
                             List.of(
@@ -307,7 +316,7 @@ final class NodeProcess {
     String endedByItself() {
         try {
             State state = state();
-            if (state.running() || state.paused() || !killedBy.isEmpty() || harmed) {
+            if (state.running() || state.paused() || !killedBy.isEmpty() || harmed || isSpoiled) {
                 return "";
             }
             return host.node()
@@ -475,7 +484,9 @@ final class NodeProcess {
 
     private synchronized void start() {
         noteExit();
-        if (provokedFrom >= 0 && !isEndangered.getAsBoolean()) {
+        if (isSpoiled) {
+            provoke();
+        } else if (provokedFrom >= 0 && !isEndangered.getAsBoolean()) {
             exits.add(new Exit(host.node(), provokedFrom, control.outputBytes(true), true));
             provokedFrom = -1;
         }

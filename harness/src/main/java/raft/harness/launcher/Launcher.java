@@ -34,7 +34,7 @@ public final class Launcher {
     /**
      * What the launcher has read out of the node's processes.
      *
-     * @param number the request that this answers; 0 after the node has ended
+     * @param number the request that this answers
      * @param currentCount how many processes have the wanted clock
      * @param wallReads how often they have read a wrong wall clock
      */

@@ -127,8 +127,8 @@ final class FaultCatalogueContainersTest {
         Injected jump = cluster.inject(new FaultAction.ClockJump(N1, 60_000));
         assertProven(jump.outcome());
         assertProven(cluster.inject(new FaultAction.ClockReset(N1)).outcome());
-        FaultOutcome healed = assertProven(cluster.heal(jump));
-        assertThat(healed.evidence().getLast()).contains("was already healed");
+        assertOffset("n1", 0);
+        assertProven(cluster.heal(jump));
     }
 
     @Test
@@ -147,10 +147,15 @@ final class FaultCatalogueContainersTest {
     void driftAlsoChangesMeasuredDurations() throws Exception {
         Injected drift = cluster.inject(new FaultAction.ClockDrift(N1, 150));
         assertProven(drift.outcome());
-        assertThat(drift.outcome().evidence()).anyMatch(words -> words.contains("expected 150 %"));
-        Injected jump = cluster.inject(new FaultAction.ClockJump(N1, 1_000));
-        assertThat(jump.outcome().status()).isEqualTo(Status.SKIPPED);
+        NodeStatus.Clock first = Objects.requireNonNull(status("n1").clock());
+        long began = System.nanoTime();
+        Thread.sleep(1_000);
+        long tookAtLeast = System.nanoTime() - began;
+        NodeStatus.Clock second = Objects.requireNonNull(status("n1").clock());
+        assertThat(second.monotonicNanos() - first.monotonicNanos())
+                .isGreaterThan(tookAtLeast * 145 / 100);
         assertProven(cluster.heal(drift));
+        assertOffset("n1", 0);
     }
 
     // ---- Packets ----

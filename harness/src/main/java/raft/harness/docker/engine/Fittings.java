@@ -133,7 +133,7 @@ final class Fittings implements AutoCloseable {
     Tool<PodVolumes> volumesOf(String node, String control) {
         SortedMap<String, String> own = volumes.get(node);
         return own != null
-                ? Tool.of(new PodVolumes(errands, own, control))
+                ? Tool.of(new PodVolumes(errands, loops, own, control))
                 : Tool.missing(
                         needsVolumes()
                                 ? node

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Volumes whose power can be cut: each is an ext4 image on a loop device. One container holds the
@@ -29,6 +30,7 @@ public final class LoopVolumes implements AutoCloseable {
     private final Errands errands;
     private final Map<String, String> labels;
     private @Nullable PodShell keeper;
+    private String folderInEngine = "";
     private String problem = "";
 
     public LoopVolumes(Engine engine, Errands errands, Map<String, String> labels) {
@@ -52,15 +54,9 @@ public final class LoopVolumes implements AutoCloseable {
         }
         try {
             keeper = keeper == null ? startKeeper() : keeper;
-            String file = "/images/" + image(volume);
-            String device =
-                    keeper.check(
-                                    ". /opt/faults/power && make_image "
-                                            + file
-                                            + " && attach "
-                                            + file,
-                                    COMMAND_MILLIS)
-                            .strip();
+            keeper.check(
+                    "make_image " + file(volume) + " && attach " + file(volume), COMMAND_MILLIS);
+            String device = folderInEngine + "/" + image(volume) + ".device";
             engine.commands()
                     .createVolumeCmd()
                     .withName(volume)
@@ -77,7 +73,16 @@ public final class LoopVolumes implements AutoCloseable {
         return problem;
     }
 
-    private PodShell startKeeper() {
+    /** Makes a volume usable again after its power was cut. No container may use it. */
+    synchronized void renew(String volume) throws IOException {
+        Objects.requireNonNull(keeper).check("renew " + file(volume), COMMAND_MILLIS);
+    }
+
+    private static String file(String volume) {
+        return "/images/" + image(volume);
+    }
+
+    private PodShell startKeeper() throws IOException {
         String id =
                 errands.create(
                         List.of("sh", "-c", Containers.NET_LOOP),
@@ -87,7 +92,18 @@ public final class LoopVolumes implements AutoCloseable {
                                 .withDeviceCgroupRules(List.of("b 7:* rwm")),
                         new Volume("/images"));
         engine.commands().startContainerCmd(id).exec();
-        return new PodShell(engine, id);
+        folderInEngine =
+                String.valueOf(
+                        Objects.requireNonNull(
+                                        engine.commands()
+                                                .inspectContainerCmd(id)
+                                                .exec()
+                                                .getMounts())
+                                .getFirst()
+                                .getSource());
+        PodShell shell = new PodShell(engine, id);
+        shell.check(". /opt/faults/power", COMMAND_MILLIS);
+        return shell;
     }
 
     @Override

@@ -21,11 +21,9 @@ import java.util.stream.Stream;
  * @param volumes the name of each volume, by its path in the node's container
  * @param control the volume that the containers of the pod share
  */
-record PodVolumes(Errands errands, SortedMap<String, String> volumes, String control)
+record PodVolumes(
+        Errands errands, LoopVolumes loops, SortedMap<String, String> volumes, String control)
         implements NodeFiles, PowerSwitch {
-    /** A container that starts at the same moment may hold the dead filesystem for a short time. */
-    private static final int MOUNT_TRIES = 3;
-
     /** The node's paths could hide the tools, so the volumes are mounted below this folder. */
     private static final String ROOT = "/volumes";
 
@@ -76,12 +74,10 @@ record PodVolumes(Errands errands, SortedMap<String, String> volumes, String con
     public boolean restore() throws IOException {
         List<String> command = call("check_loss");
         command.addAll(mounts().keySet());
-        for (int i = 0; i < MOUNT_TRIES; i++) {
-            if (errands.run(command, mounts(), Capability.DAC_OVERRIDE).ok()) {
-                return true;
-            }
+        for (String volume : volumes.values()) {
+            loops.renew(volume);
         }
-        return false;
+        return errands.run(command, mounts(), Capability.DAC_OVERRIDE).ok();
     }
 
     private static List<String> call(String... function) {

@@ -26,6 +26,7 @@ import java.util.concurrent.Callable;
             BenchCommand.Harness.class,
             CheckerBench.class,
             HistoryBench.class,
+            LauncherBench.class,
             NodeBench.class,
             ProgramBenchCommand.class,
             ShellBench.class,
@@ -42,7 +43,8 @@ final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "choose what to measure: checker, harness, history, node, program, shell or sim");
+                "choose what to measure: checker, harness, history, launcher, node, program, shell"
+                        + " or sim");
     }
 
     /** {@code ./raft dev bench harness}. */
