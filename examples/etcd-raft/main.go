@@ -119,6 +119,11 @@ func main() {
 		var m message
 		select {
 		case m = <-lines:
+			if m.Body.Type == "init" { // the lab saves the start of a process
+				n.disk.Close()
+				n = newNode(m)
+				continue
+			}
 			n.receive(m)
 		case <-timer:
 		}
@@ -143,7 +148,7 @@ func newNode(init message) *node {
 	}
 	ok := fields{"type": "init_ok", "in_reply_to": init.Body.MsgID}
 	if lab := init.Body.Lab; lab != nil {
-		ok["lab"] = fields{"steps": true, "disk": true}
+		ok["lab"] = fields{"steps": true, "disk": true, "reuse": true}
 		n.nextTick = lab.Time + tick
 		globalRand.rand.Seed(lab.Seed + int64(config.ID))
 		n.recover(filepath.Join(lab.Disk, "raft.json"))

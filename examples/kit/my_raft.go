@@ -96,6 +96,13 @@ func main() {
 	if err := from.Decode(&init); err != nil {
 		panic(err)
 	}
+	for next := &init; next != nil; {
+		next = live(*next, from, to)
+	}
+}
+
+// live runs one life of the node. It returns the next init, with which the lab saves the start of a process.
+func live(init Message, from *json.Decoder, to *json.Encoder) *Message {
 	lab := init.Body["lab"].(map[string]any)
 	n := &Node{
 		me:     init.Dest,
@@ -105,13 +112,16 @@ func main() {
 		values: map[string]any{},
 	}
 	n.start(int64(lab["time"].(float64)))
-	// From chapter 6 on, promise that your state survives a crash: set "lab" below to Body{"steps": true, "disk": true}
-	n.send(init.Src, Body{"type": "init_ok", "in_reply_to": init.Body["msg_id"], "lab": Body{"steps": true}})
+	// From chapter 6 on, promise that your state survives a crash: set "lab" below to Body{"steps": true, "reuse": true, "disk": true}
+	n.send(init.Src, Body{"type": "init_ok", "in_reply_to": init.Body["msg_id"], "lab": Body{"steps": true, "reuse": true}})
 	n.finishStep(to)
 	for {
 		var message Message
 		if from.Decode(&message) != nil {
-			return // The lab has ended.
+			return nil // The lab has ended.
+		}
+		if message.Body["type"] == "init" {
+			return &message
 		}
 		if message.Body["type"] == "wake" {
 			n.tick(message.Time)

@@ -57,16 +57,18 @@ def finish_step(node):
     node.out.clear()
 
 
-def main():
-    init = json.loads(sys.stdin.readline())
+def main(init):
+    """Runs one life of the node. Returns the next init, with which the lab saves the start of a process."""
     body, lab = init["body"], init["body"]["lab"]
     node = Node(body["node_id"], body["node_ids"], lab["seed"], lab["disk"])
     node.start(lab["time"])
-    # From chapter 6 on, promise that your state survives a crash: below, pass lab={"steps": True, "disk": True}
-    node.send(init["src"], type="init_ok", in_reply_to=body["msg_id"], lab={"steps": True})
+    # From chapter 6 on, promise that your state survives a crash: below, pass lab={"steps": True, "reuse": True, "disk": True}
+    node.send(init["src"], type="init_ok", in_reply_to=body["msg_id"], lab={"steps": True, "reuse": True})
     finish_step(node)
     for line in sys.stdin:
         message = json.loads(line)
+        if message["body"]["type"] == "init":
+            return message
         if message["body"]["type"] == "wake":
             node.tick(message["time"])
         else:
@@ -74,4 +76,6 @@ def main():
         finish_step(node)
 
 
-main()
+first = json.loads(sys.stdin.readline())
+while first:
+    first = main(first)

@@ -28,7 +28,7 @@
 #define STACK(r) (r).rsp
 #define CALL(r) (r).orig_rax
 #define RESULT(r) (r).rax
-#define ARGUMENT(r, n) (*((unsigned long long *[]){&(r).rdi, &(r).rsi, &(r).rdx, &(r).r10})[n])
+#define ARGUMENT(r, n) (*((unsigned long long *[]){&(r).rdi, &(r).rsi, &(r).rdx, &(r).r10, &(r).r8})[n])
 #elif defined(__aarch64__)
 #define ARCH AUDIT_ARCH_AARCH64
 #define STACK(r) (r).sp
@@ -85,6 +85,9 @@ extern long syncs_slowed, syncs_failed;
 void syncs_set(long delay_ms, int all_fail, int next_fails);
 void syncs_hold(pid_t thread);
 int64_t syncs_release(int64_t now);
+
+/* files.c */
+void files_see(pid_t program, pid_t thread, struct user_regs_struct *r);
 
 /* control.c */
 extern const char *control_folder;

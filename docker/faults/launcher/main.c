@@ -1,7 +1,8 @@
 /*
- * launcher FOLDER clocks|syncs|clocks,syncs PROGRAM ARGUMENT...
+ * launcher FOLDER clocks|syncs|clocks,syncs|files PROGRAM ARGUMENT...
  *
  * Runs any program with wrong clocks, and with slow or failing syncs. It needs no privilege. Files in FOLDER control it (control.c).
+ * With "files", it watches the program's files instead (files.c).
  *
  * This process becomes the program, so process ID, signals and exit status stay as they are. A second process traces it and all its
  * descendants. If tracing is not allowed, the program runs untouched, and FOLDER/problem says why.
@@ -11,6 +12,7 @@
 #include <linux/futex.h>
 #include <linux/seccomp.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -21,8 +23,29 @@
 #define IF(test, value, yes, no) BPF_JUMP(BPF_JMP | test | BPF_K, value, yes, no)
 #define ANSWER(traced) BPF_STMT(BPF_RET | BPF_K, (traced) ? SECCOMP_RET_TRACE : SECCOMP_RET_ALLOW)
 
-static int with_clocks, with_syncs;
+static int with_clocks, with_syncs, with_files;
 static pid_t program;
+
+static long install(struct sock_filter *code, int count) {
+  prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  return syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &(struct sock_fprog){count, code});
+}
+
+/* Stops the program at each call that may change or sync a file, but not at its writes to the standard streams. */
+static long filter_files(void) {
+#define ALWAYS(call) IF(BPF_JEQ, call, 0, 1), ANSWER(1)
+  struct sock_filter code[] = {
+      LOAD(FIELD(arch)), IF(BPF_JEQ, ARCH, 1, 0), ANSWER(0), LOAD(FIELD(nr)),
+      IF(BPF_JEQ, SYS_write, 1, 0), IF(BPF_JEQ, SYS_writev, 0, 4), LOAD(FIELD(args[0])), IF(BPF_JGT, 2, 0, 1), ANSWER(1), ANSWER(0),
+      IF(BPF_JEQ, SYS_mmap, 0, 4), LOAD(FIELD(args[3])), IF(BPF_JSET, MAP_SHARED, 0, 1), ANSWER(1), ANSWER(0),
+      ALWAYS(SYS_pwrite64), ALWAYS(SYS_pwritev), ALWAYS(SYS_pwritev2), ALWAYS(SYS_ftruncate), ALWAYS(SYS_fsync), ALWAYS(SYS_fdatasync),
+      ALWAYS(SYS_renameat), ALWAYS(SYS_renameat2), ALWAYS(SYS_unlinkat), ALWAYS(SYS_sync), ALWAYS(SYS_syncfs), ALWAYS(SYS_io_uring_setup),
+#if defined(__x86_64__)
+      ALWAYS(SYS_rename), ALWAYS(SYS_unlink),
+#endif
+      ANSWER(0)};
+  return install(code, sizeof code / sizeof *code);
+}
 
 /* Stops the program only at syncs and at waits with an absolute timeout. */
 static long filter_calls(void) {
@@ -35,9 +58,7 @@ static long filter_calls(void) {
       /* 13 */ IF(BPF_JEQ, FUTEX_WAIT_BITSET, 0, 4), LOAD(FIELD(args[3])), IF(BPF_JEQ, 0, 0, 3),
       /* 16 */ LOAD(FIELD(args[3]) + 4), IF(BPF_JEQ, 0, 0, 1),
       /* 18 */ ANSWER(0), ANSWER(with_clocks), ANSWER(with_syncs)};
-  struct sock_fprog filter = {sizeof code / sizeof *code, code};
-  prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-  return syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &filter);
+  return install(code, sizeof code / sizeof *code);
 }
 
 /* The kernel does not end a traced process 1 for a bad instruction or address, so the thread would repeat it for ever. */
@@ -56,8 +77,9 @@ static void stopped(pid_t thread, int status) {
   unsigned long born;
   struct user_regs_struct r;
   if (event == PTRACE_EVENT_SECCOMP && !registers(PTRACE_GETREGSET, thread, &r)) {
-    if (CALL(r) == SYS_fsync || CALL(r) == SYS_fdatasync || CALL(r) == SYS_msync) return syncs_hold(thread);
-    if (timeouts_convert(thread, &r)) resume = PTRACE_SYSCALL;
+    if (with_files) files_see(program, thread, &r);
+    else if (CALL(r) == SYS_fsync || CALL(r) == SYS_fdatasync || CALL(r) == SYS_msync) return syncs_hold(thread);
+    else if (timeouts_convert(thread, &r)) resume = PTRACE_SYSCALL;
   } else if (event == PTRACE_EVENT_EXEC && with_clocks) {
     const char *problem = clocks_adopt(thread);
     if (problem && thread == program) control_complain(problem);
@@ -80,7 +102,7 @@ static void trace(void) {
   for (int64_t control_at = 0;;) {
     int status;
     int64_t now = true_time(CLOCK_MONOTONIC);
-    if (now >= control_at) control_read(), control_at = now + CONTROL_NANOS;
+    if (now >= control_at) control_read(), control_at = now + (with_files ? SECOND - 1 : CONTROL_NANOS);
     pid_t thread = waitpid(-1, &status, __WALL | WNOHANG);
     if (thread < 0) return;
     if (thread > 0 && WIFSTOPPED(status)) stopped(thread, status);
@@ -122,10 +144,11 @@ static int start_tracer(void) {
 }
 
 int main(int count, char **words) {
-  if (count < 4) return fputs("usage: launcher FOLDER clocks|syncs|clocks,syncs PROGRAM ARGUMENT...\n", stderr), 125;
-  control_folder = words[1], with_clocks = !!strstr(words[2], "clocks"), with_syncs = !!strstr(words[2], "syncs"), program = getpid();
+  if (count < 4) return fputs("usage: launcher FOLDER clocks|syncs|clocks,syncs|files PROGRAM ARGUMENT...\n", stderr), 125;
+  control_folder = words[1], with_clocks = !!strstr(words[2], "clocks"), with_syncs = !!strstr(words[2], "syncs");
+  with_files = !strcmp(words[2], "files"), program = getpid();
   if (!start_tracer()) control_complain("tracing a process (ptrace) is not allowed");
-  else if (filter_calls()) control_complain("filtering system calls (seccomp) is not allowed");
+  else if (with_files ? filter_files() : filter_calls()) control_complain("filtering system calls (seccomp) is not allowed");
   execvp(words[3], words + 3);
   fprintf(stderr, "%s: %s\n", words[3], strerror(errno));
   return 127;

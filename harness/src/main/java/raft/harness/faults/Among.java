@@ -38,6 +38,7 @@ record Among(List<String> order, int voterCount) {
     static final Parameter DELAY = Parameter.of("delayMillis", 1, 60_000, 50, 10, 200);
     static final Parameter SHARE = Parameter.of("percent", 1, 100, 20, 5, 50);
     static final Parameter SYNC = Parameter.of("syncMillis", 1, 60_000, 100, 20, 400);
+    static final Parameter SELECTION = Parameter.of("selection", 0, 1_000_000, 0, 1);
     static final Parameter CPU = Parameter.of("percent", 1, 100, 20, 5, 50);
 
     private static final long STROBE_PERIOD_MILLIS = 2_000;

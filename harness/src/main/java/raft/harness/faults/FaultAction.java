@@ -183,6 +183,34 @@ public sealed interface FaultAction {
         }
     }
 
+    /**
+     * Holds messages back, also those that are under way, and delivers them at random times after
+     * it is healed.
+     *
+     * @param selection 0 holds all messages, and 1 loses them. Each other number decides for each
+     *     sender and type of message whether it passes, is held, is lost, or passes while a copy is
+     *     held
+     */
+    record PacketHold(List<Link> links, int selection) implements Packets {
+        public static final String ONLY_PROGRAMS =
+                "only with --bin does the lab see single messages";
+
+        public PacketHold {
+            links = sorted(links);
+        }
+
+        @Override
+        public String toString() {
+            return (selection == 0
+                            ? "hold back all messages"
+                            : selection == 1
+                                    ? "lose all messages, also those under way,"
+                                    : "hold back, lose or repeat some types of messages")
+                    + " on "
+                    + links;
+        }
+    }
+
     // ---- Processes ----
 
     /** Ends the nodes with SIGKILL. Healed by starting them again with their old data. */

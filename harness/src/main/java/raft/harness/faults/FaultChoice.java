@@ -145,6 +145,10 @@ public record FaultChoice(List<Request> requests) {
                 requests.merge(request.label(), request, (a, b) -> a.insisted() ? a : b);
             }
         }
+        if (requests.containsKey(Storm.LABEL) && requests.size() > 1) {
+            throw new IllegalArgumentException(
+                    "a storm fills the whole run, so it cannot be combined with other faults");
+        }
         return new FaultChoice(new ArrayList<>(requests.values()));
     }
 
@@ -156,6 +160,9 @@ public record FaultChoice(List<Request> requests) {
         }
         if (word.equals("none")) {
             return List.of();
+        }
+        if (word.equals(Storm.LABEL)) {
+            return List.of(new Request(word, Storm.KINDS, List.of(), true));
         }
         if (word.equals("all")) {
             return Stream.of(Family.values()).map(family -> request(family, false)).toList();
@@ -196,7 +203,7 @@ public record FaultChoice(List<Request> requests) {
         return "unknown fault '"
                 + word
                 + "'; choose from "
-                + (near.isEmpty() || first.isEmpty() ? families + ", all, none" : near);
+                + (near.isEmpty() || first.isEmpty() ? families + ", storm, all, none" : near);
     }
 
     /** Returns a choice of exactly the kinds that a plan uses, with one request per family. */

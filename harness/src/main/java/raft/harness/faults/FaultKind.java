@@ -246,7 +246,29 @@ public enum FaultKind {
             Parameter.of("cutBytes", 1, 1 << 30, 300, 7, 4_096),
             (among, number) -> new FaultAction.CutFile(among.first(), Math.toIntExact(number))),
     /** A node alone cannot notice this, so few stores promise to survive it. */
-    DISK_FILE_OLD(Family.DISK, Target.ANY, true, among -> new FaultAction.OldFile(among.first()));
+    DISK_FILE_OLD(Family.DISK, Target.ANY, true, among -> new FaultAction.OldFile(among.first())),
+
+    // ---- For storms. ----
+    /**
+     * Cuts off the largest minority until the others have taken a write. If they take none, the
+     * cluster is stuck.
+     */
+    PARTITION_BARE_MAJORITY(
+            Family.PARTITION, Target.ANY, true, among -> among.split(among.minority())),
+    PACKETS_HOLD(
+            Family.PACKETS,
+            Target.ANY,
+            true,
+            Among.SELECTION,
+            (among, number) ->
+                    new FaultAction.PacketHold(among.allLinks(), Math.toIntExact(number))),
+    PACKETS_HOLD_LEADER(
+            Family.PACKETS,
+            Target.LEADER,
+            true,
+            Among.SELECTION,
+            (among, number) ->
+                    new FaultAction.PacketHold(among.linksOfFirst(), Math.toIntExact(number)));
 
     /** Groups of faults that users name on the command line. */
     public enum Family {

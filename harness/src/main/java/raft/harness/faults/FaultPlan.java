@@ -183,6 +183,11 @@ public record FaultPlan(List<PlannedFault> faults) {
         if (choice.requests().isEmpty() || nodes.isEmpty()) {
             return NONE;
         }
+        for (Request request : choice.requests()) {
+            if (request.label().equals(Storm.LABEL)) {
+                return Storm.test(seed, nodes, request.kinds(), runMillis);
+            }
+        }
         Random random = new Random(seed);
         long warmUpMillis = Math.min(WARM_UP_MILLIS, runMillis / 8);
         long usableMillis = runMillis - warmUpMillis;

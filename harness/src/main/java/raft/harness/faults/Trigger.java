@@ -97,7 +97,9 @@ public sealed interface Trigger {
          * The fault is healed, and the nodes that it stopped, paused, removed or cut off have
          * caught up with the leader.
          */
-        CAUGHT_UP;
+        CAUGHT_UP,
+        /** The fault is healed, and the cluster has taken writes for a moment since. */
+        RECOVERED;
 
         String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -41,6 +41,7 @@ final class Obstacles {
             return senseless;
         }
         return switch (action) {
+            case FaultAction.PacketHold _ -> FaultAction.PacketHold.ONLY_PROGRAMS;
             case FaultAction.PacketLoss _ -> "";
             case FaultAction.PacketRate _ -> whyNoRate;
             case FaultAction.Packets _ -> whyNoQueues;

@@ -254,6 +254,8 @@ final class PacketQueues {
 
     private static int percent(Packets packets) {
         return switch (packets) {
+            case FaultAction.PacketHold _ ->
+                    throw new IllegalArgumentException(FaultAction.PacketHold.ONLY_PROGRAMS);
             case FaultAction.PacketReordering reordering -> reordering.percent();
             case FaultAction.PacketDuplication duplication -> duplication.percent();
             case FaultAction.PacketCorruption corruption -> corruption.percent();
@@ -295,6 +297,8 @@ final class PacketQueues {
             return false;
         }
         return switch (packets) {
+            case FaultAction.PacketHold _ ->
+                    throw new IllegalArgumentException(FaultAction.PacketHold.ONLY_PROGRAMS);
             case FaultAction.PacketDelay(var links, int delay, int jitter) ->
                     delay + jitter > WAIT_MILLIS_MAX
                             ? seen.arrived == 0

@@ -69,6 +69,8 @@ public final class PacketRules {
     /** Returns what one fault does to packets, in the syntax of packets.c. */
     static String stage(FaultAction.Packets packets) {
         return switch (packets) {
+            case FaultAction.PacketHold _ ->
+                    throw new IllegalArgumentException(FaultAction.PacketHold.ONLY_PROGRAMS);
             case FaultAction.PacketDelay(var links, int delay, int jitter) ->
                     "delay:" + delay + ":" + jitter;
             case FaultAction.PacketReordering(var links, int percent, int delay) ->

@@ -136,6 +136,9 @@ public final class RunRecord {
      */
     public long stuckNanos;
 
+    /** The minority that was cut off while the cluster was stuck; empty if there was no fault. */
+    public List<String> stuckWithout = List.of();
+
     private final Map<String, EnumMap<Type, Long>> counts = new TreeMap<>();
 
     /**
@@ -484,7 +487,13 @@ public final class RunRecord {
                 Rules.LIVENESS,
                 "liveness: The cluster is stuck. In "
                         + stuckNanos / 1_000_000_000
-                        + " s without faults, it "
+                        + (stuckWithout.isEmpty()
+                                ? " s without faults"
+                                : " s in which only "
+                                        + String.join(" and ", stuckWithout)
+                                        + (stuckWithout.size() == 1 ? " was" : " were")
+                                        + " cut off")
+                        + ", it "
                         + progress);
     }
 }

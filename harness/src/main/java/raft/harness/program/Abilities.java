@@ -10,8 +10,13 @@ import tools.jackson.databind.JsonNode;
  *     also carries the time
  * @param steps whether it acts only when it receives a line, which makes virtual time possible
  * @param disk whether it keeps its state in the folder that the lab gave it
+ * @param reuse whether another init makes it forget everything but its disk
  */
-public record Abilities(boolean extension, boolean steps, boolean disk) {
+public record Abilities(boolean extension, boolean steps, boolean disk, boolean reuse) {
+    public Abilities(boolean extension, boolean steps, boolean disk) {
+        this(extension, steps, disk, false);
+    }
+
     /** A plain Maelstrom program, which does not support the extension. */
     public static final Abilities NONE = new Abilities(false, false, false);
 
@@ -19,7 +24,10 @@ public record Abilities(boolean extension, boolean steps, boolean disk) {
         JsonNode lab = initOk.path("lab");
         return lab.isObject()
                 ? new Abilities(
-                        true, lab.path("steps").asBoolean(false), lab.path("disk").asBoolean(false))
+                        true,
+                        lab.path("steps").asBoolean(false),
+                        lab.path("disk").asBoolean(false),
+                        lab.path("reuse").asBoolean(false))
                 : NONE;
     }
 

@@ -38,7 +38,7 @@ public final class ProcessGuard {
 
     /**
      * Temporary folders are kept in memory, where a sync takes no time. This is safe, because the
-     * lab never simulates a power loss for programs.
+     * lab itself decides what a power loss removes.
      */
     private static final Path MEMORY = Path.of("/dev/shm");
 
@@ -158,6 +158,9 @@ public final class ProcessGuard {
                         nodes.put(mark, owner.node);
                     }
                 });
+        if (nodes.isEmpty()) {
+            return Map.of();
+        }
         Map<String, List<ProcessHandle>> left = new TreeMap<>();
         new TreeMap<>(system.marks(prefix))
                 .forEach(

@@ -25,7 +25,12 @@ import java.util.TreeMap;
  * class what it learns, and asks it whether a fault's trigger has fired.
  */
 final class ClusterState {
+    /** How long a cluster must work before it counts as recovered. */
+    private static final long REST_NANOS = 200_000_000;
+
     private final List<String> members;
+    private final Map<Long, Long> endedNanos = new HashMap<>();
+    private long lastWriteNanos;
     private @Nullable String leader;
     private long leaderTerm;
     private long newestTerm;
@@ -99,7 +104,7 @@ final class ClusterState {
         return new View(leader, voters, away(), rejoined, lagging);
     }
 
-    private Set<String> away() {
+    Set<String> away() {
         Set<String> away = new HashSet<>();
         awayBy.forEach(
                 (fault, nodes) -> {
@@ -155,6 +160,9 @@ final class ClusterState {
                     switch (stage) {
                         case STARTED -> awayBy.containsKey(id);
                         case ENDED -> ended.contains(id);
+                        case RECOVERED ->
+                                lastWriteNanos - endedNanos.getOrDefault(id, Long.MAX_VALUE)
+                                        >= REST_NANOS;
                         case CAUGHT_UP -> ended.contains(id) && haveCaughtUp(awayBy.get(id));
                     };
         };
@@ -165,6 +173,11 @@ final class ClusterState {
     }
 
     // ---- What the interpreter learns ----
+
+    /** Notes a write that the cluster has decided, which may be a compare-and-set that failed. */
+    void decided(long nowNanos) {
+        lastWriteNanos = nowNanos;
+    }
 
     void acknowledged() {
         acknowledgedCount++;
@@ -183,7 +196,8 @@ final class ClusterState {
         }
     }
 
-    void faultEnded(long id) {
+    void faultEnded(long id, long nowNanos) {
+        endedNanos.put(id, nowNanos);
         ended.add(id);
         Set<String> away = away();
         Set<String> returned = awayBy.getOrDefault(id, Set.of());

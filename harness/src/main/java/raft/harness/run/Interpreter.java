@@ -18,6 +18,7 @@ import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Findings;
 import raft.harness.faults.PlannedFault;
+import raft.harness.faults.Storm;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 import raft.harness.judge.FinalStates;
@@ -201,6 +202,7 @@ public final class Interpreter {
     private long changedMillis;
 
     private final ClusterState state;
+    private final boolean isStorm;
 
     /** The members that clients use. */
     private final List<String> serving;
@@ -232,6 +234,7 @@ public final class Interpreter {
         this.progress = progress;
         this.stopRequested = stopRequested;
         this.state = new ClusterState(cluster.nodes(), plan);
+        this.isStorm = Storm.made(plan);
         this.serving = new ArrayList<>(cluster.nodes());
         this.waiting = new ArrayDeque<>(plan.faults());
         for (long process = 0; process < options.concurrency; process++) {
@@ -274,6 +277,9 @@ public final class Interpreter {
         while (!stopRequested.getAsBoolean()) {
             long wakeNanos = faults();
             long endNanos = options.runNanos + postponedMillis * 1_000_000;
+            if (inForce.values().stream().anyMatch(this::awaitsMajority)) {
+                endNanos = Math.max(endNanos, now() + OBSERVE_EVERY_NANOS);
+            }
             if (now() >= endNanos || record.stuckNanos > 0) {
                 return;
             }
@@ -297,7 +303,11 @@ public final class Interpreter {
      * answers, the heal is requested again.
      */
     private void endFaults() throws InterruptedException {
-        record.neverStarted(Stream.concat(waiting.stream(), armed.keySet().stream()).toList());
+        // A storm has more faults than the fastest cluster can get.
+        record.neverStarted(
+                isStorm && !resolvedFaults.isEmpty()
+                        ? List.of()
+                        : Stream.concat(waiting.stream(), armed.keySet().stream()).toList());
         waiting.clear();
         armed.clear();
         takeBack(fault -> !isOfMembership(fault));
@@ -481,7 +491,10 @@ public final class Interpreter {
             record.acknowledged(event.timeNanos());
         }
         if (!event.f().equals("read")) {
-            recoveringSinceNanos = RunRecord.isDecided(event) ? -1 : recoveringSinceNanos;
+            if (RunRecord.isDecided(event)) {
+                recoveringSinceNanos = -1;
+                state.decided(now());
+            }
             vainWriteCount++;
         }
         if (lacksCas(event)) {
@@ -530,6 +543,10 @@ public final class Interpreter {
             long latestMillis = Math.max(endsMillis, changedMillis) + UNTIL_PATIENCE_MILLIS;
             if (endsMillis > nowMillis) {
                 nextMillis = Math.min(nextMillis, endsMillis);
+            } else if (awaitsMajority(fault)) {
+                if (now() - changedMillis * 1_000_000 >= options.finalPhaseNanos) {
+                    giveUpOnMajority(fault);
+                }
             } else if (latestMillis <= nowMillis
                     || !state.canSee(fault.until())
                     || state.happened(fault.until(), untilMarks.getOrDefault(fault.id(), 0L))) {
@@ -539,6 +556,26 @@ public final class Interpreter {
             }
         }
         return nextMillis * 1_000_000;
+    }
+
+    /** Returns whether this fault has left a bare majority, which has not taken a write yet. */
+    private boolean awaitsMajority(PlannedFault fault) {
+        return fault.kind() == FaultKind.PARTITION_BARE_MAJORITY
+                && recoveringSinceNanos >= 0
+                && record.stuckNanos == 0;
+    }
+
+    private void giveUpOnMajority(PlannedFault fault) {
+        boolean isAlone = inForce.size() == 1 && installing.isEmpty() && healing.isEmpty();
+        if (isAlone
+                && vainWriteCount >= VAIN_WRITES_MIN
+                && record.hadDataAt(now())
+                && 2 * state.away().size() < cluster.nodes().size()) {
+            record.stuckNanos = options.finalPhaseNanos;
+            record.stuckWithout = state.away().stream().sorted().toList();
+        } else {
+            heal(fault);
+        }
     }
 
     private void injectTriggered(long nowMillis) {
@@ -723,6 +760,10 @@ public final class Interpreter {
             state.faultStarted(fault.id(), skipped ? null : resolved.action());
             // A fault that is not proven may be partly active, so it is healed like the others.
             inForce.put(fault.id(), fault);
+            if (fault.kind() == FaultKind.PARTITION_BARE_MAJORITY) {
+                recoveringSinceNanos = now();
+                vainWriteCount = 0;
+            }
             // In containers, injecting and proving a fault can take a second. So keep the fault for
             // at least half its duration from now. Otherwise a short fault would end before it had
             // any effect.
@@ -732,7 +773,7 @@ public final class Interpreter {
                 extended.add(fault.id());
             }
         } else {
-            state.faultEnded(fault.id());
+            state.faultEnded(fault.id(), now());
             recoveringSinceNanos = now();
             vainWriteCount = 0;
         }

@@ -1,12 +1,17 @@
 package raft.harness.sim;
 
+import raft.harness.judge.Hard;
+
 import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Counts which situations the runs have reached. Not thread-safe.
@@ -50,6 +55,7 @@ public final class Coverage {
     private final List<String> roles;
     private final List<String> messages;
     private final long[] cells;
+    private final Set<Hard> hard = EnumSet.noneOf(Hard.class);
     private final long[] sometimes = new long[Sometimes.values().length];
 
     /**
@@ -70,6 +76,9 @@ public final class Coverage {
             coverage.sometimes[situation.ordinal()] =
                     document.path("sometimes").path(situation.words()).asLong(0);
         }
+        Stream.of(Hard.values())
+                .filter(one -> names(document.path("hard")).contains(one.label()))
+                .forEach(coverage::reached);
         for (int i = 0; i < coverage.cells.length; i++) {
             coverage.cells[i] = document.path("cells").path(coverage.cellName(i)).asLong(0);
         }
@@ -96,12 +105,22 @@ public final class Coverage {
         sometimes[situation.ordinal()]++;
     }
 
+    /** Notes a situation of a user's program. */
+    public void reached(Hard situation) {
+        hard.add(situation);
+    }
+
+    public Set<Hard> hard() {
+        return Set.copyOf(hard);
+    }
+
     /** Adds the coverage of another run. It must have the same roles and messages. */
     public void add(Coverage other) {
         if (!roles.equals(other.roles) || !messages.equals(other.messages)) {
             throw new IllegalArgumentException(
                     "the two coverages have different roles or messages");
         }
+        hard.addAll(other.hard);
         for (int i = 0; i < cells.length; i++) {
             cells[i] += other.cells[i];
         }
@@ -190,6 +209,9 @@ public final class Coverage {
         document.put("roles", roles);
         document.put("messages", messages);
         document.put("sometimes", situations);
+        if (!hard.isEmpty()) {
+            document.put("hard", hard.stream().map(Hard::label).toList());
+        }
         document.put("cellCount", cellCount());
         document.put("reachedCellCount", reachedCellCount());
         document.put("cells", reached);

@@ -9,6 +9,7 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Parameter;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Recipe;
+import raft.harness.faults.Storm;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 import raft.harness.sim.Keyed.Purpose;
@@ -17,7 +18,9 @@ import raft.harness.workload.Workloads;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -176,7 +179,7 @@ public record Scenario(
     /**
      * Returns the fault plan of a seed. A quarter of the seeds get a plan like that of a run on
      * containers. The others get many short faults that overlap freely, so leaders change far more
-     * often. These plans sometimes include a {@link Recipe}.
+     * often. These plans sometimes include a {@link Recipe}, or are a {@link Storm}.
      */
     private static FaultPlan plan(long seed, SimOptions options, long runMillis) {
         List<String> members = members(options);
@@ -187,6 +190,14 @@ public record Scenario(
                     members,
                     sort == 0 ? SimulatedFaults.USUAL : SimulatedFaults.ALL,
                     runMillis);
+        }
+        if (!losesPowerOnly(seed) && Keyed.below(Keyed.key(seed, Purpose.PLAN, 0, 0, 5), 10) == 0) {
+            Set<FaultKind> possible = EnumSet.allOf(FaultKind.class);
+            possible.removeAll(SimulatedFaults.impossible().keySet());
+            // Our node may wait for ever after some disk faults, and its search has its own checks
+            // of progress.
+            possible.remove(FaultKind.PARTITION_BARE_MAJORITY);
+            return Storm.search(seed, members, possible, runMillis);
         }
         long spacingMillis = 300L + Keyed.below(Keyed.key(seed, Purpose.PLAN, 0, 0, 1), 2_500);
         long longestMillis = 500L + Keyed.below(Keyed.key(seed, Purpose.PLAN, 0, 0, 2), 5_000);

@@ -21,6 +21,7 @@ public final class SimulatedFaults {
         return switch (action) {
             case FaultAction.Cut ignored -> "";
             case FaultAction.Flap ignored -> "";
+            case FaultAction.PacketHold ignored -> FaultAction.PacketHold.ONLY_PROGRAMS;
             case FaultAction.Packets ignored -> "";
             case FaultAction.Kill ignored -> "";
             case FaultAction.Stop ignored -> "";

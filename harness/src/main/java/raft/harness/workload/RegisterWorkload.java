@@ -16,9 +16,9 @@ import java.util.SplittableRandom;
  * Options#operationsPerKey} operations, a new key replaces an old one. This keeps each key's
  * history short enough to check.
  *
- * <p>Every written value is unique in the run, so a read shows exactly which write it saw. Most
- * compare-and-sets expect the value that was last seen at their key. A few expect a random earlier
- * value of any key, so they should nearly always fail.
+ * <p>Unless {@link #repeatValues} is called, every written value is unique in the run, so a read
+ * shows exactly which write it saw. Most compare-and-sets expect the value that was last seen at
+ * their key. A few expect a random earlier value of any key, so they should nearly always fail.
  *
  * <p>Half of the clients only read. If a leader is cut off, writes to it get no answer, so its
  * writing clients soon hang. Without the readers, no client would be left to detect stale reads
@@ -83,6 +83,7 @@ public final class RegisterWorkload implements Workload {
     private long writtenCount;
     private long nextStartNanos;
     private int casPercent;
+    private boolean repeats;
 
     /**
      * @param concurrency number of client threads; after an unknown outcome, the thread of process
@@ -127,6 +128,14 @@ public final class RegisterWorkload implements Workload {
         return writes() ? List.of("read", "write", "cas") : List.of("read", "cas");
     }
 
+    /**
+     * Gives every fourth key only the values 0, 1 and 2. Unique values hide bugs with 0 and with
+     * equal requests.
+     */
+    void repeatValues() {
+        repeats = true;
+    }
+
     private boolean writes() {
         return options.readPercent + casPercent < 100;
     }
@@ -166,7 +175,9 @@ public final class RegisterWorkload implements Workload {
                 && writeCounts.merge(key, 1, Integer::sum) == options.writesPerKey) {
             keys.retire(key);
         }
-        Value fresh = Value.of(++writtenCount);
+        writtenCount++;
+        boolean isSmall = repeats && key instanceof Value.Int(long number) && number % 4 == 1;
+        Value fresh = Value.of(isSmall ? random.nextInt(3) : writtenCount);
         if (percent < options.readPercent + casPercent) {
             return new Operation("cas", key, Value.of(expected(key), fresh));
         }

@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param cas whether clients send compare-and-sets in the workload named {@code register}
  * @param writesPerKey number of writes and compare-and-sets on a register before a new key replaces
  *     it; 0 for no limit
+ * @param repeats whether every fourth register gets only the values 0, 1 and 2
  */
 public record WorkloadOptions(
         int keys,
@@ -28,7 +29,8 @@ public record WorkloadOptions(
         int burstMillis,
         boolean sessions,
         boolean cas,
-        int writesPerKey) {
+        int writesPerKey,
+        boolean repeats) {
 
     WorkloadOptions(
             int keys,
@@ -37,7 +39,16 @@ public record WorkloadOptions(
             int hotPercent,
             int burstMillis,
             boolean sessions) {
-        this(keys, operationsPerKey, readPercent, hotPercent, burstMillis, sessions, true, 0);
+        this(
+                keys,
+                operationsPerKey,
+                readPercent,
+                hotPercent,
+                burstMillis,
+                sessions,
+                true,
+                0,
+                false);
     }
 
     /**
@@ -67,13 +78,14 @@ public record WorkloadOptions(
                         number(given, "burst", burstMillis, 0, 3_600_000),
                         onOff(given, "sessions", sessions),
                         onOff(given, "cas", cas),
-                        number(given, "writes", writesPerKey, 1, 100_000));
+                        number(given, "writes", writesPerKey, 1, 100_000),
+                        onOff(given, "repeat", repeats));
         if (!given.isEmpty()) {
             throw new IllegalArgumentException(
                     "a workload has no option '"
                             + given.keySet().iterator().next()
                             + "'; choose from keys, per-key, writes, reads, hot, burst, sessions,"
-                            + " cas");
+                            + " cas, repeat");
         }
         return chosen;
     }

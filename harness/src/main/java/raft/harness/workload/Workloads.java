@@ -148,9 +148,11 @@ public final class Workloads {
         if (!options.cas() && !name.equals("register")) {
             throw new IllegalArgumentException("only the workload register has the option cas=off");
         }
-        if (options.writesPerKey() > 0 && !List.of("register", "cas-register").contains(name)) {
+        if ((options.writesPerKey() > 0 || options.repeats())
+                && !List.of("register", "cas-register").contains(name)) {
             throw new IllegalArgumentException(
-                    "only the workloads register and cas-register have the option writes");
+                    "only the workloads register and cas-register have the options writes and"
+                            + " repeat");
         }
         return new Spec(name, text, options);
     }
@@ -182,6 +184,9 @@ public final class Workloads {
                                 casPercent,
                                 options.hotPercent(),
                                 options.writesPerKey()));
+        if (options.repeats()) {
+            workload.repeatValues();
+        }
         return options.burstMillis() > 0
                 ? new BurstyWorkload(workload, options.burstMillis() * 1_000_000L)
                 : workload;

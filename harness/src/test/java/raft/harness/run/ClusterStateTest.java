@@ -63,7 +63,7 @@ final class ClusterStateTest {
     @Test
     void nodesThatReturnTogetherHaveTheSameOrderInEveryRun() {
         state.faultStarted(1, new FaultAction.Kill(NODES));
-        state.faultEnded(1);
+        state.faultEnded(1, 0);
         assertThat(state.view().rejoined()).isEqualTo(NODES.reversed());
     }
 
@@ -74,12 +74,12 @@ final class ClusterStateTest {
         state.faultStarted(2, kill("n2"));
         assertThat(state.view().away()).containsExactlyInAnyOrder("n2", "n4");
         assertThat(state.view().behind()).startsWith("n4", "n2");
-        state.faultEnded(1);
+        state.faultEnded(1, 0);
         assertThat(state.view().behind()).startsWith("n4", "n2");
         assertThat(state.view().rejoined()).containsExactly("n4");
         observe("n1", 1, 0, -1, 0, 0, 0);
         assertThat(state.view().behind()).startsWith("n2");
-        state.faultEnded(2);
+        state.faultEnded(2, 0);
         assertThat(state.view().rejoined()).containsExactly("n2", "n4");
     }
 
@@ -89,7 +89,7 @@ final class ClusterStateTest {
         state.faultStarted(1, kill("n4"));
         observe("n1", 3, 90, 90, 90, -1, 90);
         assertThat(hasCaughtUp(1)).isFalse();
-        state.faultEnded(1);
+        state.faultEnded(1, 0);
         assertThat(hasCaughtUp(1)).isFalse();
         observe("n1", 3, 99, 99, 99, 60, 99);
         assertThat(hasCaughtUp(1)).isFalse();
@@ -101,7 +101,7 @@ final class ClusterStateTest {
     void nodeOfAnOldTermHasNotCaughtUp() {
         observe("n1", 3, 0, 0, 0, 0, 0);
         state.faultStarted(1, kill("n4"));
-        state.faultEnded(1);
+        state.faultEnded(1, 0);
         state.observed(
                 List.of(
                         status("n1", "n1", 4, 0),
@@ -116,10 +116,10 @@ final class ClusterStateTest {
     void nodeThatTwoFaultsKeepAwayReturnsWithTheSecond() {
         state.faultStarted(1, kill("n4"));
         state.faultStarted(2, kill("n4"));
-        state.faultEnded(1);
+        state.faultEnded(1, 0);
         assertThat(state.view().away()).containsExactly("n4");
         assertThat(state.view().rejoined()).isEmpty();
-        state.faultEnded(2);
+        state.faultEnded(2, 0);
         assertThat(state.view().rejoined()).containsExactly("n4");
     }
 

@@ -11,6 +11,7 @@ import picocli.CommandLine.Spec;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
+import raft.harness.faults.Storm;
 import raft.harness.files.ShellWords;
 import raft.harness.run.Pace;
 import raft.harness.run.PlanFile;
@@ -111,6 +112,7 @@ final class LoadOptions {
 
     String faults = USUAL_FAULTS;
     int concurrency;
+    private int nodeCount;
     Duration timeout = Duration.ofMillis(500);
 
     /** The run to repeat, or null. */
@@ -122,6 +124,7 @@ final class LoadOptions {
         if (programs.isGiven() && rate == 0) {
             rate = RATE_MIN; // In Maelstrom, 0 means a cluster without clients.
         }
+        nodeCount = nodes;
         concurrency = clients.of(nodes);
         workload = maelstrom.withKeys(MaelstromOptions.workload(workload));
         if (maelstrom.nemesis != null) {
@@ -137,15 +140,29 @@ final class LoadOptions {
                         ? givenFaults
                         : programs.maelstrom.availability != null
                                 ? "none"
-                                : (repeatsEarlierRun(programs)
-                                                ? policy.without(List.of(FaultKind.Family.CLOCK))
-                                                : policy)
-                                        .usualFaults();
+                                : programs.isRealTime()
+                                                && !repeatsEarlierRun(programs)
+                                                && nodeCount >= 3
+                                                && programs.maelstrom.intervalMillis() == null
+                                                && faultLength == null
+                                        ? Storm.LABEL
+                                        : (repeatsEarlierRun(programs)
+                                                        ? policy.without(
+                                                                List.of(FaultKind.Family.CLOCK))
+                                                        : policy)
+                                                .usualFaults();
         timeout =
                 programs.isGiven()
                         ? programs.timeout(givenTimeout)
                         : Objects.requireNonNullElse(givenTimeout, timeout);
         ParseResult given = spec.commandLine().getParseResult();
+        if (programs.isGiven()
+                && scenario == null
+                && programs.search == null
+                && workload.equals(Scenario.REGISTER)
+                && !given.hasMatchedOption("--workload")) {
+            workload += ":repeat=on";
+        }
         if (!faults.equals("none") && scenario == null) {
             rate = given.hasMatchedOption("--rate") ? rate : policy.rate();
             concurrency =

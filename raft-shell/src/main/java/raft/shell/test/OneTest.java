@@ -8,8 +8,11 @@ import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Needs;
+import raft.harness.faults.Storm;
 import raft.harness.files.ShellWords;
+import raft.harness.judge.Hard;
 import raft.harness.judge.Rules;
+import raft.harness.judge.SelfChecking;
 import raft.harness.report.Results;
 import raft.harness.run.Pace;
 import raft.harness.run.Parameters;
@@ -34,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -91,7 +95,8 @@ final class OneTest {
                                         members,
                                         grows ? 1 : 0,
                                         simulation,
-                                        load.givenFaults != null,
+                                        load.givenFaults != null
+                                                && !load.faults.equals(Storm.LABEL),
                                         workload.functions().contains("cas"),
                                         Needs.of(choice),
                                         Map.of(),
@@ -123,6 +128,13 @@ final class OneTest {
                             + "; free some space, or choose another folder with --store",
                     e);
         }
+    }
+
+    /** Returns the hard situations of the finished run, or null if they were not counted. */
+    @Nullable Set<Hard> reached() {
+        return started instanceof SelfChecking checked && members.size() > 1
+                ? checked.reached()
+                : null;
     }
 
     private TestRun.@Nullable Tuned tune(Pace pace, FaultChoice choice, Consumer<String> progress) {

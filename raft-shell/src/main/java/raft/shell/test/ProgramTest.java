@@ -43,9 +43,6 @@ final class ProgramTest {
     /** Length of a trial run that is done twice, to check that a seed repeats the run. */
     private static final long CHECK_MILLIS = 2_000;
 
-    /** Short runs find more bugs per second than long ones. */
-    private static final long SEARCH_RUN_MILLIS = 3_000;
-
     @Mixin MaelstromOptions maelstrom = new MaelstromOptions();
 
     @Option(
@@ -123,7 +120,7 @@ final class ProgramTest {
         }
         ProgramRuns runs = programs().runs();
         LongFunction<Scenario> scenarios =
-                seed -> runs.scenario(seed, nodes, SEARCH_RUN_MILLIS, workload);
+                seed -> runs.scenario(seed, nodes, ProgramRuns.SEARCH_MILLIS, workload);
         TreeSet<Long> failed = new TreeSet<>();
         searchedSeeds =
                 Campaign.run(
@@ -313,10 +310,9 @@ final class ProgramTest {
                 ? "One run proves little. Search more: "
                         + ShellWords.lab("sim run")
                         + bin()
-                        + (workload.equals(Scenario.REGISTER)
+                        + (workload.matches(Scenario.REGISTER + "(:repeat=on)?")
                                 ? ""
                                 : " --workload " + ShellWords.quoted(workload))
-                        + " --time-limit 3s"
                 : "";
     }
 
@@ -336,6 +332,10 @@ final class ProgramTest {
     /** Returns the arguments of the program. They must come last in a command line. */
     String arguments() {
         return maelstrom.arguments.isEmpty() ? "" : " -- " + ShellWords.line(maelstrom.arguments);
+    }
+
+    boolean isRealTime() {
+        return tested != null && !tested.isVirtual();
     }
 
     private boolean isVirtual() {

@@ -11,6 +11,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import raft.harness.files.ShellWords;
+import raft.harness.judge.Hard;
 import raft.harness.judge.Rules;
 import raft.harness.report.ShortPath;
 import raft.harness.shards.Shard;
@@ -33,6 +34,7 @@ import raft.shell.command.Home;
 import raft.shell.command.ProgressLine;
 import raft.shell.command.SecondsOption;
 import raft.shell.subject.ProjectFile;
+import raft.shell.view.TextLines;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,7 +62,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
         footer = {
             "Examples:",
             "  ./raft sim run --budget 10m",
-            "  ./raft sim run --bin ./my-node --time-limit 3s",
+            "  ./raft sim run --bin ./my-node",
             "  ./raft sim run --count 1000000 --on swarm     all machines of a Docker Swarm"
         })
 public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
@@ -71,6 +73,7 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
     private static final int ENOUGH_FAILURES = 5;
 
     private static final int FULL_SECONDS = 60;
+
     private static final int SHRUNK_MAX = 3;
     private static final int SHRINK_SECONDS = 20;
 
@@ -109,7 +112,9 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
             paramLabel = "DURATION",
             converter = SecondsOption.class,
             defaultValue = "60",
-            description = "how long clients send requests, in simulated time (default: 60s)")
+            description =
+                    "how long clients send requests, in simulated time (default: 60s; with --bin:"
+                            + " 5s)")
     int seconds;
 
     @Option(
@@ -182,6 +187,13 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
                     spec.commandLine(),
                     "--count and --jobs must be at least 1, --jobs at most 256");
         }
+        seconds =
+                programs.isGiven()
+                                && !spec.commandLine()
+                                        .getParseResult()
+                                        .hasMatchedOption("--time-limit")
+                        ? ProgramRuns.SEARCH_MILLIS / 1000
+                        : seconds;
         int secondsMin = programs.isGiven() ? 1 : 5;
         if (seconds < secondsMin || seconds > 3600) {
             throw new ParameterException(
@@ -431,6 +443,16 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
                         "some situations never occurred, although this many seeds should reach all"
                                 + " of them");
             }
+        }
+        if (coverage != null && programs.isGiven() && totals.failureCount() == 0) {
+            Hard.lines(coverage.hard())
+                    .forEach(
+                            line ->
+                                    TextLines.wrap(
+                                                    line.startsWith(" ") ? "  " : "",
+                                                    line,
+                                                    Integer.getInteger("raft.terminal.columns", 80))
+                                            .forEach(this::print));
         }
         if (!missing.isEmpty()) {
             print(ShardFolders.words(missing));

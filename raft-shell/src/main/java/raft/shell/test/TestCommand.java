@@ -13,6 +13,7 @@ import picocli.CommandLine.Spec;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.faults.FaultChoice;
 import raft.harness.files.ShellWords;
+import raft.harness.judge.Hard;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
@@ -51,6 +52,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 
@@ -362,7 +364,7 @@ public final class TestCommand
                 test.run(store == null ? Home.histories() : store, checkTime, this::tell, stop);
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
         status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
-        print(results);
+        print(results, test.reached());
         String doubt = status == ExitStatus.VALID ? programs.doubtAboutReplay() : "";
         if (!doubt.isEmpty()) {
             tell(doubt);
@@ -371,7 +373,7 @@ public final class TestCommand
         return results;
     }
 
-    private void print(Results results) {
+    private void print(Results results, @Nullable Set<Hard> reached) {
         PrintWriter out = spec.commandLine().getOut();
         if (output == OutputForm.JSON) {
             ObjectNode json = JsonMapper.shared().valueToTree(results);
@@ -387,6 +389,9 @@ public final class TestCommand
                     programs.again(run.resolve(ScenarioFile.NAME)).forEach(out::println);
                 }
                 out.println("To explain: " + ShellWords.lab("why ") + ShortPath.argument(run));
+            }
+            if (status == ExitStatus.VALID && reached != null && !results.faults().isEmpty()) {
+                Hard.lines(reached).forEach(line -> say(out, line));
             }
             String more =
                     status == ExitStatus.VALID && isLastTest

@@ -1,5 +1,7 @@
 package raft.harness.docker.engine;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.files.FileTools;
 import raft.harness.host.Shell;
 import raft.harness.host.Tool;
@@ -23,10 +25,17 @@ public final class FaultTools {
     private static final List<String> PROGRAMS = List.of("launcher", "packets", "powercut");
     private static final long BUILD_SECONDS = 120;
 
+    private static @Nullable Tool<Path> found;
+
     private FaultTools() {}
 
     /** Returns the folder with the programs "launcher", "packets" and "powercut". */
     public static synchronized Tool<Path> find(Consumer<String> progress) {
+        found = found == null ? look(progress) : found;
+        return found;
+    }
+
+    private static Tool<Path> look(Consumer<String> progress) {
         if (!System.getProperty("os.name").equals("Linux")) {
             return Tool.missing("without containers, this fault needs Linux");
         }

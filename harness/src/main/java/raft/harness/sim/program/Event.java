@@ -5,6 +5,9 @@ import raft.harness.program.Message;
 
 import tools.jackson.databind.JsonNode;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * A scheduled event in a {@link ProgramCluster}.
  *
@@ -14,8 +17,12 @@ import tools.jackson.databind.JsonNode;
 record Event(long timeNanos, long sequence, long cause, What what) implements Comparable<Event> {
     sealed interface What {}
 
-    /** A message reaches a node. */
-    record Delivery(ProgramNode to, Message message) implements What {}
+    /**
+     * A message reaches a node.
+     *
+     * @param electionCount how many leaders had been elected when it was sent
+     */
+    record Delivery(ProgramNode to, Message message, long electionCount) implements What {}
 
     /** A request reaches a node, unless the client has given up. */
     record Ask(Request request, long id, Message message) implements What {}
@@ -45,6 +52,8 @@ record Event(long timeNanos, long sequence, long cause, What what) implements Co
     static final class FaultChange {
         final ActiveFault fault;
         final boolean inject;
+
+        final List<String> evidence = new ArrayList<>();
 
         /** Progress of a rolling restart: each node stops in one phase and starts in the next. */
         int phase;

@@ -3,6 +3,7 @@ package raft.harness.sim.program;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Link;
+import raft.harness.program.JsonOperations;
 import raft.harness.sim.Keyed;
 
 import java.util.ArrayList;
@@ -22,12 +23,31 @@ final class LinkFaults {
     private final Map<Long, Active> byId = new HashMap<>();
     private final Map<Link, Long> busyUntilNanos = new HashMap<>();
 
+    private enum Fate {
+        HELD,
+        LOST,
+        COPIED,
+        PASSED
+    }
+
+    private static final List<Fate> SELECTED =
+            List.of(
+                    Fate.HELD,
+                    Fate.HELD,
+                    Fate.LOST,
+                    Fate.COPIED,
+                    Fate.COPIED,
+                    Fate.PASSED,
+                    Fate.PASSED,
+                    Fate.PASSED);
+
     private static final class Active {
         final ActiveFault fault;
         final List<Link> links;
         final long sinceNanos;
         long seenCount;
         long affectedCount;
+        final List<Event.Delivery> held = new ArrayList<>();
 
         Active(ActiveFault fault, List<Link> links, long sinceNanos) {
             this.fault = fault;
@@ -84,6 +104,43 @@ final class LinkFaults {
                 + " messages";
     }
 
+    /** Returns the messages that a fault holds back. */
+    List<Event.Delivery> held(ActiveFault fault) {
+        Active active = byId.get(fault.id());
+        return active == null ? List.of() : active.held;
+    }
+
+    /** Shows a message to the faults that hold messages back. Returns whether it goes on now. */
+    boolean passesHolds(Link link, Event.Delivery delivery) {
+        for (Active active : byLink.getOrDefault(link, List.of())) {
+            if (active.fault.action()
+                    instanceof FaultAction.PacketHold(List<Link> _, int selection)) {
+                String type = delivery.message().type();
+                Fate fate =
+                        selection < 2
+                                ? (selection == 0 ? Fate.HELD : Fate.LOST)
+                                : SELECTED.get(
+                                        Keyed.below(
+                                                Keyed.mix(
+                                                        Keyed.mix(selection)
+                                                                ^ (type + " " + link.from())
+                                                                        .hashCode()),
+                                                SELECTED.size()));
+                // A copy of a client's request would be a second write, which Raft alone cannot
+                // prevent.
+                if (fate == Fate.HELD
+                        || (fate == Fate.COPIED && !JsonOperations.REQUESTS.contains(type))) {
+                    active.held.add(delivery);
+                }
+                active.affectedCount += fate == Fate.PASSED ? 0 : 1;
+                if (fate == Fate.HELD || fate == Fate.LOST) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
     void healAll() {
         byLink.clear();
         byId.clear();
@@ -121,6 +178,7 @@ final class LinkFaults {
         int percent = Keyed.below(own, 100);
         return switch (active.fault.action()) {
             case FaultAction.Cut _ -> Passage.LOST;
+            case FaultAction.PacketHold _ -> Passage.FREE;
             case FaultAction.Flap flap ->
                     (nowNanos - active.sinceNanos) / (flap.periodMillis() * 500_000L) % 2 == 0
                             ? Passage.LOST

@@ -3,17 +3,20 @@ package raft.harness.sim.program;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.os.Signal;
-import raft.harness.program.Init;
 import raft.harness.program.Message;
 import raft.harness.program.NodeProcess;
 import raft.harness.program.Program;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Runs a node's program as a real process, step by step. In a step, the process gets one line and
@@ -43,7 +46,16 @@ class LiveSteps implements StepNode {
     private final Program program;
     private final String node;
     private final Path folder;
+    private final ProgramDisk disk;
+    private final boolean reuses;
     private @Nullable NodeProcess process;
+
+    /** A process that counts as killed, and gets the next init. */
+    private @Nullable NodeProcess parked;
+
+    /** Whether the process has finished its last step. */
+    private boolean isSound;
+
     private volatile long busySinceNanos;
     private volatile boolean hangs;
 
@@ -54,9 +66,19 @@ class LiveSteps implements StepNode {
      * @param folder folder in which the processes run; it contains the node's disk
      */
     LiveSteps(Program program, String node, Path folder) {
-        this.program = program;
+        this(program, node, folder, false, false);
+    }
+
+    /**
+     * @param watchesDisk whether the program keeps its state on its disk
+     * @param reuses whether a process gets another init in place of a kill and a start
+     */
+    LiveSteps(Program program, String node, Path folder, boolean watchesDisk, boolean reuses) {
+        this.disk = new ProgramDisk(folder, node, watchesDisk);
+        this.program = disk.watching(program);
         this.node = node;
         this.folder = folder;
+        this.reuses = reuses;
     }
 
     private static void watch() {
@@ -83,7 +105,12 @@ class LiveSteps implements StepNode {
     @Override
     public Answer start(String init) {
         try {
-            process = new NodeProcess(program, node, folder);
+            disk.begin();
+            process =
+                    parked != null && parked.isAlive()
+                            ? parked
+                            : new NodeProcess(program, node, folder);
+            parked = null;
         } catch (IOException e) {
             return new Answer(List.of(), "could not be started: " + e.getMessage());
         }
@@ -135,6 +162,7 @@ class LiveSteps implements StepNode {
                             + " s; each answer must end with a 'step' message addressed to "
                             + ProgramCluster.LAB;
         }
+        isSound = problem.isEmpty();
         return new Answer(messages, problem);
     }
 
@@ -143,10 +171,9 @@ class LiveSteps implements StepNode {
     }
 
     @Override
-    public boolean killAtSave() {
-        NodeProcess running = process;
+    public boolean killAtSave(int changes) {
         try {
-            armed = running != null && SaveTrap.set(running.pid(), folder.resolve(Init.disk(node)));
+            armed = process != null && disk.strikeAfter(changes);
         } catch (IOException e) {
             armed = false;
         }
@@ -156,21 +183,57 @@ class LiveSteps implements StepNode {
     @Override
     public void kill() {
         NodeProcess running = process;
-        if (running != null) {
+        process = null;
+        if (running != null && reuses && isSound) {
+            parked = running;
+            try {
+                disk.detach();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        } else if (running != null) {
             running.kill();
-            process = null;
+        }
+    }
+
+    @Override
+    public boolean loseUnsynced() {
+        try {
+            return disk.loseUnsynced();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     @Override
     public boolean terminate() {
         NodeProcess running = process;
+        isSound = false;
         return running == null || !running.signal(Signal.TERM) || running.waitFor(TERM_MILLIS);
+    }
+
+    /** Prepares this node for another run, with an empty disk. */
+    final void erase() throws IOException {
+        if (process != null && isSound) {
+            parked = process;
+            process = null;
+        }
+        kill();
+        hangs = false;
+        disk.erase();
+        Files.write(NodeProcess.log(folder, node), new byte[0]);
     }
 
     @Override
     public void close() {
         BUSY.remove(this);
-        kill();
+        Stream.of(process, parked).filter(Objects::nonNull).forEach(NodeProcess::kill);
+        process = null;
+        parked = null;
+        try {
+            disk.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

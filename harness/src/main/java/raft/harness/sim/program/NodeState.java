@@ -46,6 +46,7 @@ final class NodeState {
     private boolean reports;
 
     private boolean reportsLog;
+    private boolean hasOverwritten;
 
     /** Whether {@link #log} is the program's whole log, not only the changes since a restart. */
     private boolean knowsLog = true;
@@ -100,6 +101,11 @@ final class NodeState {
                 .filter(line -> line.index() <= commit && line.kind().equals("command"))
                 .filter(line -> !line.summary().startsWith("read"))
                 .count();
+    }
+
+    /** Returns whether an entry of the log was ever replaced by one of another term. */
+    boolean hasOverwritten() {
+        return hasOverwritten;
     }
 
     long lastIndex() {
@@ -299,6 +305,11 @@ final class NodeState {
     /** Replaces the log from this index on. */
     private void log(long from, Iterable<JsonNode> entries, long millis) {
         long lastBefore = lastIndex();
+        long replaced = termAt(from);
+        hasOverwritten |=
+                replaced >= 0
+                        && entries.iterator().hasNext()
+                        && entries.iterator().next().path("term").asLong(replaced) != replaced;
         while (!log.isEmpty() && log.getLast().index() >= from) {
             log.removeLast();
         }

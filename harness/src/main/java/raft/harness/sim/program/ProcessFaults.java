@@ -11,10 +11,11 @@ import raft.harness.program.ProcessStates;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Injects and heals faults in a cluster of programs. A process needs time to start or end, so this
- * class checks the process every 10 ms. Link faults are passed to {@link LinkFaults}.
+ * class checks the process every 10 ms. Link faults go back to the cluster.
  */
 final class ProcessFaults {
     private static final long LOOK_EVERY_NANOS = 10_000_000;
@@ -58,6 +59,7 @@ final class ProcessFaults {
 
     private static boolean ends(FaultAction action) {
         return action instanceof FaultAction.Kill
+                || action instanceof FaultAction.LostWrites
                 || action instanceof FaultAction.Stop
                 || action instanceof FaultAction.RollingRestart
                 || action instanceof FaultAction.DiskErrors
@@ -75,6 +77,8 @@ final class ProcessFaults {
             case FaultAction.Stop _ -> "";
             case FaultAction.Pause _ -> "";
             case FaultAction.RollingRestart _ -> "";
+            case FaultAction.LostWrites lost when lost.keptPercent() == 0 ->
+                    ofMachines.apply(action);
             case FaultAction.Clock _, FaultAction.OfSyncs _ -> ofMachines.apply(action);
             case FaultAction.Disk _ ->
                     "the lab cannot damage the disks of programs started with --bin";
@@ -89,7 +93,7 @@ final class ProcessFaults {
      * Runs the next step of a fault's injection or healing. If more steps are needed, schedules the
      * next one.
      */
-    void turn(Event.FaultChange change, LinkFaults links) {
+    void turn(Event.FaultChange change) {
         FaultAction action = change.fault.action();
         String reason = reason(action, cluster.machines()::whyNot);
         if (!reason.isEmpty()) {
@@ -97,11 +101,10 @@ final class ProcessFaults {
             return;
         }
         if (!LinkFaults.linksOf(action).isEmpty()) {
-            String evidence =
-                    change.inject
-                            ? links.inject(change.fault, cluster.nowNanos())
-                            : links.heal(change.fault);
-            done(change, Status.INSTALLED, List.of(evidence));
+            done(
+                    change,
+                    Status.INSTALLED,
+                    List.of(cluster.changeLinks(change.fault, change.inject)));
             return;
         }
         List<String> machines =
@@ -128,6 +131,10 @@ final class ProcessFaults {
                             change.inject
                                     ? kill(named(names), first, change.sinceNanos)
                                     : start(named(names), first);
+                    case FaultAction.LostWrites(List<String> names, int _) ->
+                            change.inject
+                                    ? losePower(change, named(names), first)
+                                    : start(named(names), first);
                     case FaultAction.Stop(List<String> names) ->
                             change.inject
                                     ? stop(named(names), first, change.sinceNanos)
@@ -143,7 +150,7 @@ final class ProcessFaults {
             done(
                     change,
                     status(change, cluster.nowNanos() - change.sinceNanos > SIGNAL_NANOS),
-                    evidence(action));
+                    Stream.concat(evidence(action).stream(), change.evidence.stream()).toList());
         } else {
             cluster.later(LOOK_EVERY_NANOS, new Event.Change(change));
         }
@@ -154,6 +161,7 @@ final class ProcessFaults {
         List<String> names =
                 switch (action) {
                     case FaultAction.Kill kill -> kill.nodes();
+                    case FaultAction.LostWrites lost -> lost.nodes();
                     case FaultAction.Stop stop -> stop.nodes();
                     case FaultAction.Pause pause -> pause.nodes();
                     case FaultAction.RollingRestart roll -> roll.nodes();
@@ -220,6 +228,18 @@ final class ProcessFaults {
             }
         }
         return nodes.stream().noneMatch(node -> node.killCount > 0 && cluster.isRunning(node));
+    }
+
+    private boolean losePower(Event.FaultChange change, List<ProgramNode> nodes, boolean first) {
+        boolean over = kill(nodes, first, change.sinceNanos);
+        for (ProgramNode node : over ? nodes : List.<ProgramNode>of()) {
+            change.evidence.add(
+                    node
+                            + (cluster.loseUnsynced(node)
+                                    ? " lost what it had not synced"
+                                    : " had synced all its data, or never syncs"));
+        }
+        return over;
     }
 
     /** Sends SIGTERM to processes. Returns false while one is still running. */

@@ -12,8 +12,10 @@ import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.cluster.Transition;
 import raft.harness.cluster.UnsupportedException;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Link;
+import raft.harness.judge.Hard;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.Rules;
@@ -67,6 +69,9 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
      */
     private static final long LATE_COPY_NANOS = 1_000_000_000;
 
+    /** A third of the messages that were held back arrive within this time after their release. */
+    private static final long AT_ONCE_NANOS = 2_000_000;
+
     /** Limit for what a node prints on standard error, so that it cannot fill the disk. */
     private static final long LOG_BYTES_MAX = 1 << 30;
 
@@ -83,6 +88,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     final RaftMessages raftMessages;
     final RaftRules rules =
             new RaftRules((rule, words) -> Judgment.violation(rule, words).at(utcMillis()));
+    final HardSituations hard = new HardSituations();
+    private final Traffic traffic;
     private final ProcessFaults processFaults = new ProcessFaults(this);
     private final Map<Link, Long> sentCounts = new HashMap<>();
     private final Map<Long, Request> waiting = new TreeMap<>();
@@ -108,7 +115,19 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     /** Number of writes that nodes have answered with success. */
     long writtenCount;
 
+    /**
+     * For each client, the IDs of its requests. A message's msg_id counts them from 1, as in
+     * Maelstrom.
+     */
+    private final Map<String, List<Long>> requestIds = new HashMap<>();
+
     private long nextMsgId = 1;
+
+    /** While a bare majority must show progress, the network behaves as after {@link #healAll}. */
+    private int bareCount;
+
+    private long writtenBeforeBare;
+
     private long messageCount;
     private long nextSequence;
 
@@ -122,12 +141,16 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
      * Set by {@link #healAll}: the network no longer loses, duplicates or slows down messages at
      * random.
      */
-    private boolean quiet;
+    private boolean healed;
+
+    /** Whether a fault has been asked for, so that somebody may wait for a leader. */
+    private boolean isObserved;
 
     ProgramCluster(ProgramSettings settings, Consumer<String> remarks) throws IOException {
         this.settings = settings;
         this.remarks = remarks;
         this.messages = new MessageLog(settings.folder());
+        this.traffic = new Traffic(settings.nodes().size());
         this.raftMessages = new RaftMessages(settings.nodes().size(), settings.abilities().disk());
         for (String name : settings.nodes()) {
             ProgramNode node = new ProgramNode(name, nodes.size(), rules);
@@ -151,6 +174,11 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
      * killed this way.
      */
     boolean killAtSave(ProgramNode node) {
+        return false;
+    }
+
+    /** Removes what a killed node had not synced. Returns whether there was anything. */
+    boolean loseUnsynced(ProgramNode node) {
         return false;
     }
 
@@ -236,6 +264,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
 
     @Override
     public void inject(ActiveFault fault) {
+        isObserved = true;
         plan(nowNanos(), new Event.Change(new Event.FaultChange(fault, true)));
     }
 
@@ -266,7 +295,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
                 start(node);
             }
         }
-        quiet = true;
+        healed = true;
     }
 
     @Override
@@ -331,7 +360,9 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         request.delivered = false;
         request.askedCount++;
         waiting.put(request.id, request);
-        body.put("msg_id", request.id);
+        List<Long> ids = requestIds.computeIfAbsent(request.client(), _ -> new ArrayList<>());
+        ids.add(request.id);
+        body.put("msg_id", ids.size());
         later(
                 clientDelay(request),
                 new Event.Ask(request, request.id, Message.of(request.client(), node.name, body)));
@@ -411,6 +442,22 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     /** Handles a message that a program sent. */
     final void sent(ProgramNode from, Message message) {
         messageCount++;
+        long leading = from.state.role().equals("leader") ? from.state.term() : -1;
+        route(from, message);
+        if (from.state.role().equals("leader") && from.state.term() != leading) {
+            elected(from, from.state.term());
+        }
+    }
+
+    /** Tells the harness at once, so that a fault can hit the leader's first messages. */
+    private void elected(ProgramNode leader, long term) {
+        hard.elected(leader, term, writtenCount);
+        if (isObserved) {
+            completions.addLast(new Completion.Observation(look()));
+        }
+    }
+
+    private void route(ProgramNode from, Message message) {
         ProgramNode to = nodesByName.get(message.to());
         if (to != null) {
             travel(from, to, message);
@@ -431,15 +478,17 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
 
     private void replied(ProgramNode from, Message message) {
         messages.sent(nowNanos(), message.line(), nowNanos());
-        long id = message.body().path("in_reply_to").asLong(0);
-        if (id <= 0 || id >= nextMsgId) {
+        long msgId = message.body().path("in_reply_to").asLong(0);
+        List<Long> ids = requestIds.getOrDefault(message.to(), List.of());
+        long id = msgId > 0 && msgId <= ids.size() ? ids.get((int) msgId - 1) : 0;
+        if (id == 0) {
             remark(
                     "clients ignore some messages, because their in_reply_to is not the msg_id of a"
                             + " request");
         }
         Request request = waiting.get(id);
         if (request == null && answeredIds.contains(id)) {
-            remark(from + " answers some requests twice, for example request " + id);
+            remark(from + " answers some requests twice, for example request " + msgId);
         }
         if (request != null) {
             answeredIds.add(id);
@@ -456,7 +505,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         }
         if (from == to) {
             messages.sent(now, message.line(), now);
-            later(0, new Event.Delivery(to, message));
+            later(0, new Event.Delivery(to, message, hard.electionCount()));
             return;
         }
         Link link = new Link(from.name, to.name);
@@ -466,7 +515,17 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         var network = settings.network();
         boolean lost =
                 passage.isLost()
-                        || (!quiet && Keyed.permille(Keyed.part(draw, 1), network.lossPermille()));
+                        || (!isQuiet()
+                                && Keyed.permille(Keyed.part(draw, 1), network.lossPermille()));
+        lost =
+                lost
+                        || !links.passesHolds(
+                                link, new Event.Delivery(to, message, hard.electionCount()));
+        if (isMute()
+                && traffic.sent(
+                        from.number, to.number, !lost && to.ready && to.pauseCount == 0, now)) {
+            elected(from, 0);
+        }
         if (lost) {
             messages.sent(now, message.line());
             return;
@@ -477,7 +536,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         boolean twice =
                 !JsonOperations.REQUESTS.contains(message.type())
                         && (passage.twice()
-                                || (!quiet
+                                || (!isQuiet()
                                         && Keyed.permille(
                                                 Keyed.part(draw, 2), network.duplicatePermille())));
         if (twice) {
@@ -487,18 +546,75 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
                             + delay(Keyed.part(draw, 3))
                             + Keyed.between(Keyed.part(draw, 5), 0, late);
             messages.sent(now, message.line(), now + delay, now + second);
-            later(delay, new Event.Delivery(to, message));
-            later(second, new Event.Delivery(to, message));
+            hard.reach(Hard.DUPLICATE);
+            later(delay, new Event.Delivery(to, message, hard.electionCount()));
+            later(second, new Event.Delivery(to, message, hard.electionCount()));
         } else {
             messages.sent(now, message.line(), now + delay);
-            later(delay, new Event.Delivery(to, message));
+            later(delay, new Event.Delivery(to, message, hard.electionCount()));
         }
+    }
+
+    private boolean isQuiet() {
+        return healed || bareCount > 0;
+    }
+
+    /**
+     * Returns whether the programs tell nothing about their roles, in steps or in messages that the
+     * lab knows.
+     */
+    private boolean isMute() {
+        for (ProgramNode node : nodes) {
+            if (node.state.reports() || node.state.term() > 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Injects or heals a fault of links, and returns a sentence about it. */
+    final String changeLinks(ActiveFault fault, boolean injects) {
+        if (fault.kind().equals(FaultKind.PARTITION_BARE_MAJORITY.label())) {
+            bareCount += injects ? 1 : -1;
+            if (!injects && writtenCount > writtenBeforeBare) {
+                hard.reach(Hard.BARE_MAJORITY);
+            }
+            writtenBeforeBare = writtenCount;
+        }
+        if (injects) {
+            String words = links.inject(fault, nowNanos());
+            if (fault.action() instanceof FaultAction.PacketHold) {
+                agenda.removeIf(
+                        event ->
+                                event.what() instanceof Event.Delivery delivery
+                                        && !links.passesHolds(
+                                                new Link(
+                                                        delivery.message().from(),
+                                                        delivery.to().name),
+                                                delivery));
+            }
+            return words;
+        }
+        int count = 0;
+        for (Event.Delivery held : links.held(fault)) {
+            long draw = Keyed.key(settings.seed(), Purpose.LATE, fault.id(), 0, ++count);
+            long delay =
+                    Keyed.between(
+                            draw,
+                            1,
+                            Keyed.below(Keyed.part(draw, 1), 3) == 0
+                                    ? AT_ONCE_NANOS
+                                    : LATE_COPY_NANOS);
+            messages.sent(nowNanos(), held.message().line(), nowNanos() + delay);
+            later(delay, held);
+        }
+        return links.heal(fault);
     }
 
     private long delay(long draw) {
         var network = settings.network();
         long most =
-                quiet
+                isQuiet()
                         ? Math.min(4 * network.minNanos(), network.maxNanos())
                         : Keyed.permille(draw, network.slowPermille())
                                 ? network.slowMaxNanos()
@@ -520,8 +636,15 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
 
     final void happen(Event.What what) {
         switch (what) {
-            case Event.Delivery(ProgramNode to, Message message) -> {
+            case Event.Delivery(ProgramNode to, Message message, long electionCount) -> {
                 if (to.ready) {
+                    // The votes for a leader and its first messages are sent just before the lab
+                    // counts it.
+                    if (hard.electionCount() - electionCount > 1
+                            || message.body().path("term").asLong(Long.MAX_VALUE)
+                                    < to.state.term()) {
+                        hard.reach(Hard.OLD_MESSAGE);
+                    }
                     give(to, message);
                 }
             }
@@ -548,7 +671,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
                                     + " s");
                 }
             }
-            case Event.Change(Event.FaultChange change) -> processFaults.turn(change, links);
+            case Event.Change(Event.FaultChange change) -> processFaults.turn(change);
             case Event.Look() -> {
                 nodes.forEach(this::limitLog);
                 completions.addLast(new Completion.Observation(look()));
@@ -580,9 +703,27 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     // ---- Observations ----
 
     private List<NodeStatus> look() {
+        boolean guesses = isMute();
         return nodes.stream()
-                .map(node -> node.state.status(node.ready && node.pauseCount == 0))
+                .map(
+                        node -> {
+                            NodeStatus status =
+                                    node.state.status(node.ready && node.pauseCount == 0);
+                            return guesses ? traffic.guessed(status, node.number) : status;
+                        })
                 .toList();
+    }
+
+    @Override
+    public Set<Hard> reached() {
+        Set<Hard> reached = hard.reached();
+        if (nodes.stream().anyMatch(node -> node.life > 1)) {
+            reached.add(Hard.RESTART);
+        }
+        if (nodes.stream().anyMatch(node -> node.state.hasOverwritten())) {
+            reached.add(Hard.OVERWRITTEN);
+        }
+        return reached;
     }
 
     @Override

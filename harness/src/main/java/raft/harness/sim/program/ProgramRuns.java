@@ -3,6 +3,7 @@ package raft.harness.sim.program;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
+import raft.harness.faults.Storm;
 import raft.harness.faults.Trigger;
 import raft.harness.files.FileTools;
 import raft.harness.judge.Judgment;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** Runs a program many times in virtual time. Each run can be repeated from its scenario. */
@@ -40,13 +42,30 @@ public final class ProgramRuns {
      */
     public static final long TIMEOUT_NANOS = 500_000_000;
 
+    /** The length of a run in a search. Many short runs find more than a few long ones. */
+    public static final int SEARCH_MILLIS = 5_000;
+
     static final String DIFFERENTLY = "answered line ";
 
-    private static final double RATE = 60;
+    /**
+     * Most bugs need changes of the leader, not many operations. Some need a follower that lacks a
+     * long part of the log.
+     */
+    private static final List<Double> RATES =
+            List.of(10.0, 10.0, 20.0, 20.0, 20.0, 40.0, 40.0, 120.0);
+
+    private static final List<String> REGISTERS =
+            List.of(
+                    "register:keys=1",
+                    "register:keys=2,repeat=on",
+                    "register:keys=2,repeat=on",
+                    "register:keys=5,repeat=on");
+
     private static final int CONCURRENCY = 6;
 
     private final Program program;
     private final Abilities abilities;
+    private final ProcessPool pool;
 
     /**
      * @param abilities what the program supports; {@link Abilities#steps} must be true
@@ -57,11 +76,12 @@ public final class ProgramRuns {
         }
         this.program = program;
         this.abilities = abilities;
+        this.pool = new ProcessPool(program, abilities.disk());
     }
 
     /** Wraps the program so that the simulator can run it as the cluster's nodes. */
     public NodeCode code() {
-        return code((_, steps) -> steps);
+        return code(this::steps);
     }
 
     /**
@@ -80,7 +100,7 @@ public final class ProgramRuns {
      */
     private StepNode apart(ProgramNode node) {
         Path folder = temporaryFolder();
-        return new LiveSteps(program, node.name, folder) {
+        return new LiveSteps(program, node.name, folder, abilities.disk(), false) {
             private final File log = NodeProcess.log(folder, node.name).toFile();
             private long readBytes;
 
@@ -110,13 +130,20 @@ public final class ProgramRuns {
         }
     }
 
-    /** Wraps the {@link StepNode} that runs a node's program. */
-    @FunctionalInterface
-    private interface Wrapper {
-        StepNode around(ProgramNode node, StepNode steps);
+    private StepNode steps(ProgramNode node, Path folder) {
+        try {
+            return abilities.reuse()
+                    ? pool.take(node.name)
+                    : new LiveSteps(program, node.name, folder, abilities.disk(), false);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot create a temporary folder", e);
+        }
     }
 
-    private NodeCode code(Wrapper wrapper) {
+    /**
+     * @param steps creates the object that runs a node's program, given the cluster's folder
+     */
+    private NodeCode code(BiFunction<ProgramNode, Path, StepNode> steps) {
         return NodeCode.of(
                 options -> {
                     Path folder = temporaryFolder();
@@ -132,11 +159,7 @@ public final class ProgramRuns {
                                         folder,
                                         Chapter.of(options));
                         return new StepCluster(
-                                settings,
-                                node ->
-                                        wrapper.around(
-                                                node, new LiveSteps(program, node.name, folder)),
-                                _ -> {}) {
+                                settings, node -> steps.apply(node, folder), _ -> {}) {
                             @Override
                             public void close() {
                                 super.close();
@@ -175,29 +198,36 @@ public final class ProgramRuns {
 
     private NodeCode comparing(Map<String, List<String>> answers, boolean compares) {
         return code(
-                (node, steps) ->
+                (node, folder) ->
                         new Repeated(
-                                steps,
+                                steps(node, folder),
                                 answers.computeIfAbsent(node.name, _ -> new ArrayList<>()),
                                 compares));
     }
 
     /**
-     * Generates a scenario from a seed: network settings, and many short faults that may overlap.
+     * Generates a scenario from a seed: the network, the load, and a {@link Storm}.
      *
      * @param nodes number of nodes, or 0 to let the seed decide
+     * @param workload if it is "register", the seed also chooses its options
      */
     public Scenario scenario(long seed, int nodes, long runMillis, String workload) {
         SimOptions drawn = SimOptions.swarm(seed);
         SimOptions options = nodes == 0 ? drawn : drawn.withNodes(nodes);
+        Set<FaultKind> possible = EnumSet.allOf(FaultKind.class);
+        possible.removeAll(
+                ProcessFaults.impossible(abilities, false, VirtualMachines::reason).keySet());
+        long draw = Keyed.key(seed, Purpose.WORKLOAD, 0, 0, 1);
         return new Scenario(
                 options,
-                plan(seed, Scenario.members(options), runMillis, EnumSet.allOf(FaultKind.class)),
+                Storm.search(seed, Scenario.members(options), possible, runMillis),
                 runMillis * 1_000_000,
-                RATE,
+                RATES.get(Keyed.below(draw, RATES.size())),
                 CONCURRENCY,
                 TIMEOUT_NANOS,
-                workload,
+                workload.equals(Scenario.REGISTER)
+                        ? REGISTERS.get(Keyed.below(Keyed.part(draw, 1), REGISTERS.size()))
+                        : workload,
                 null);
     }
 
@@ -235,6 +265,10 @@ public final class ProgramRuns {
                 network.duplicatePermille() / 10.0);
     }
 
+    /**
+     * A learner's program gets short faults at random times, which are easier to follow than a
+     * storm.
+     */
     private FaultPlan plan(long seed, List<String> members, long runMillis, Set<FaultKind> wanted) {
         Map<FaultKind, String> impossible =
                 ProcessFaults.impossible(abilities, false, VirtualMachines::reason);

@@ -68,10 +68,12 @@ final class RealMachines implements Machines {
 
     @Override
     public String whyNot(FaultAction action) {
-        return launchers.values().stream()
-                .map(launcher -> launcher.whyNot(action))
-                .findAny()
-                .orElse(tools.whyNot());
+        return action instanceof FaultAction.LostWrites
+                ? "with --bin, a power loss needs virtual time; in real time, use --run"
+                : launchers.values().stream()
+                        .map(launcher -> launcher.whyNot(action))
+                        .findAny()
+                        .orElse(tools.whyNot());
     }
 
     @Override

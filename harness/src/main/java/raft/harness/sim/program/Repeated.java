@@ -69,8 +69,13 @@ final class Repeated implements StepNode {
     }
 
     @Override
-    public boolean killAtSave() {
-        return inner.killAtSave();
+    public boolean killAtSave(int changes) {
+        return inner.killAtSave(changes);
+    }
+
+    @Override
+    public boolean loseUnsynced() {
+        return inner.loseUnsynced();
     }
 
     @Override

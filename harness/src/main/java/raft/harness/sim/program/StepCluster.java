@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.LogWindow;
+import raft.harness.judge.Hard;
 import raft.harness.program.Init;
 import raft.harness.program.Message;
 import raft.harness.sim.Coverage;
@@ -96,7 +97,13 @@ public class StepCluster extends ProgramCluster implements Steppable {
         StepCluster cluster =
                 new StepCluster(
                         settings,
-                        node -> new LiveSteps(settings.program(), node.name, settings.folder()),
+                        node ->
+                                new LiveSteps(
+                                        settings.program(),
+                                        node.name,
+                                        settings.folder(),
+                                        settings.abilities().disk(),
+                                        false),
                         remarks);
         if (!cluster.brokenRules().isEmpty()) {
             cluster.close();
@@ -128,7 +135,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
     @Override
     void give(ProgramNode node, Message message) {
         if (node.pauseCount > 0) {
-            seat(node).held.addLast(new Event.Delivery(node, message));
+            seat(node).held.addLast(new Event.Delivery(node, message, hard.electionCount()));
             return;
         }
         Seat seat = seat(node);
@@ -158,6 +165,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         if (answer.problem().equals(StepNode.KILLED)) {
             // The lab does not know what the program saved before it was killed.
             seat(node).mustRecover = false;
+            hard.reach(Hard.KILLED_WHILE_SAVING);
             kill(node);
         } else if (!answer.problem().isEmpty()) {
             broken(node + " " + answer.problem());
@@ -216,8 +224,8 @@ public class StepCluster extends ProgramCluster implements Steppable {
     }
 
     /**
-     * Delays about half of all kills until the node's next write to disk. The seed decides which
-     * ones.
+     * Delays about half of all kills until one of the node's next changes of a file. The seed
+     * decides which ones.
      */
     @Override
     boolean killAtSave(ProgramNode node) {
@@ -225,7 +233,25 @@ public class StepCluster extends ProgramCluster implements Steppable {
         return settings.abilities().disk()
                 && isRunning(node)
                 && Keyed.below(draw, 2) == 0
-                && seat(node).steps.killAtSave();
+                && seat(node)
+                        .steps
+                        .killAtSave(
+                                settings.chapter() != null
+                                        ? 0
+                                        : Math.max(0, Keyed.below(Keyed.part(draw, 1), 6) - 2));
+    }
+
+    @Override
+    boolean loseUnsynced(ProgramNode node) {
+        boolean lost = seat(node).steps.loseUnsynced();
+        if (lost) {
+            // A program may report a state that it has not synced yet, as long as it has promised
+            // nothing.
+            seat(node).mustRecover = false;
+            rules.mayForget(node.name);
+            hard.reach(Hard.UNSYNCED_LOST);
+        }
+        return lost;
     }
 
     @Override
@@ -309,7 +335,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
                     request.ended || request.id != id;
             case Event.Reply(Request request, long id, String _, JsonNode _) ->
                     request.ended || request.id != id;
-            case Event.Delivery(ProgramNode to, Message _) -> !to.ready;
+            case Event.Delivery(ProgramNode to, Message _, long _) -> !to.ready;
             case Event.InitDue _ -> true;
             case Event.Change _, Event.Look _, Event.Chore _ -> false;
         };
@@ -350,7 +376,9 @@ public class StepCluster extends ProgramCluster implements Steppable {
 
     @Override
     public Coverage coverage() {
-        return new Coverage(List.of(), List.of());
+        Coverage coverage = new Coverage(List.of(), List.of());
+        reached().forEach(coverage::reached);
+        return coverage;
     }
 
     /**
@@ -404,7 +432,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         String from = null;
         Sort sort =
                 switch (what) {
-                    case Event.Delivery(ProgramNode to, Message message) -> {
+                    case Event.Delivery(ProgramNode to, Message message, long _) -> {
                         node = to.name;
                         from = message.from();
                         yield Sort.MESSAGE;
@@ -437,7 +465,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
 
     private static String words(Event.What what) {
         return switch (what) {
-            case Event.Delivery(ProgramNode to, Message message) ->
+            case Event.Delivery(ProgramNode to, Message message, long _) ->
                     message.from() + " -> " + to + ": " + message.body();
             case Event.Wake wake -> wake.node() + " wakes up";
             case Event.Ask(Request request, long _, Message message) ->

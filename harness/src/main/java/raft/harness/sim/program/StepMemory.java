@@ -23,6 +23,7 @@ final class StepMemory {
         LINE,
         KILL,
         KILL_AT_SAVE,
+        LOSE_UNSYNCED,
         TERMINATE
     }
 
@@ -127,7 +128,8 @@ final class StepMemory {
                     process.kill();
                     yield DONE;
                 }
-                case KILL_AT_SAVE -> process.killAtSave() ? DONE : IGNORED;
+                case KILL_AT_SAVE -> process.killAtSave(Integer.parseInt(line)) ? DONE : IGNORED;
+                case LOSE_UNSYNCED -> process.loseUnsynced() ? DONE : IGNORED;
                 case TERMINATE -> process.terminate() ? DONE : IGNORED;
             };
         }
@@ -149,8 +151,13 @@ final class StepMemory {
         }
 
         @Override
-        public boolean killAtSave() {
-            return answer(Kind.KILL_AT_SAVE, "").problem().isEmpty();
+        public boolean killAtSave(int changes) {
+            return answer(Kind.KILL_AT_SAVE, Integer.toString(changes)).problem().isEmpty();
+        }
+
+        @Override
+        public boolean loseUnsynced() {
+            return answer(Kind.LOSE_UNSYNCED, "").problem().isEmpty();
         }
 
         @Override

@@ -40,12 +40,17 @@ interface StepNode {
     String KILLED = "was killed while it saved";
 
     /**
-     * Arranges that the process is killed in the middle of a step, just before its next write to
-     * disk. This finds programs that send messages before they save.
+     * Arranges that the process is killed in the middle of a step, just before it writes,
+     * truncates, renames, deletes or syncs a file. This finds programs that send before they save,
+     * or that save in several steps.
      *
+     * @param changes how many such calls may still happen
      * @return false if this is not possible
      */
-    boolean killAtSave();
+    boolean killAtSave(int changes);
+
+    /** Removes what the killed process had not synced. Returns whether there was anything. */
+    boolean loseUnsynced();
 
     /** Kills the process between two steps. */
     void kill();

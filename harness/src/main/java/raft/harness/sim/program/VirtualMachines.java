@@ -16,7 +16,9 @@ final class VirtualMachines implements Machines {
     }
 
     static String reason(FaultAction action) {
-        return action instanceof FaultAction.ClockJump || action instanceof FaultAction.ClockDrift
+        return action instanceof FaultAction.LostWrites
+                        || action instanceof FaultAction.ClockJump
+                        || action instanceof FaultAction.ClockDrift
                 ? ""
                 : action instanceof FaultAction.Clock
                         ? "in virtual time, a program's time never goes back"

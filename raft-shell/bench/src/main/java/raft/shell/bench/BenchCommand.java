@@ -27,6 +27,7 @@ import java.util.concurrent.Callable;
             CheckerBench.class,
             HistoryBench.class,
             LauncherBench.class,
+            MistakesBench.class,
             NodeBench.class,
             ProgramBenchCommand.class,
             ShellBench.class,
@@ -43,8 +44,8 @@ final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "choose what to measure: checker, harness, history, launcher, node, program, shell"
-                        + " or sim");
+                "choose what to measure: checker, harness, history, launcher, mistakes, node,"
+                        + " program, shell or sim");
     }
 
     /** {@code ./raft dev bench harness}. */

@@ -1,0 +1,294 @@
+package raft.harness.faults;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Plans faults that aim at Raft's hard situations: leaders that change in quick succession, a node
+ * that leads twice, entries that reach only a minority, and messages that arrive a term later.
+ *
+ * <p>A storm is a chain of episodes. Each fault waits for the one before it, and most end as soon
+ * as the cluster has reacted. So the plan fits any timeouts, and wastes no time. A longer run has
+ * the same first faults.
+ */
+public final class Storm {
+    /** The name in {@code --faults}. */
+    public static final String LABEL = "storm";
+
+    /** The faults after which the other nodes must elect a new leader. */
+    private static final List<FaultKind> DEPOSING =
+            List.of(
+                    FaultKind.PARTITION_LEADER_ALONE,
+                    FaultKind.PARTITION_LEADER_MINORITY,
+                    FaultKind.PARTITION_LEADER_MUTE,
+                    FaultKind.PACKETS_HOLD_LEADER,
+                    FaultKind.PAUSE_LEADER,
+                    FaultKind.KILL_LEADER,
+                    FaultKind.DISK_LOST_WRITES_LEADER);
+
+    private static final List<FaultKind> ABSENCES =
+            List.of(
+                    FaultKind.PARTITION_ONE,
+                    FaultKind.PARTITION_MINORITY,
+                    FaultKind.KILL_ONE,
+                    FaultKind.PAUSE_ONE);
+
+    private static final List<FaultKind> CRASHES =
+            List.of(
+                    FaultKind.KILL_ONE,
+                    FaultKind.KILL_LEADER,
+                    FaultKind.KILL_MAJORITY,
+                    FaultKind.KILL_ALL,
+                    FaultKind.DISK_LOST_WRITES,
+                    FaultKind.DISK_LOST_WRITES_ALL);
+
+    /** These go on beside other faults. */
+    private static final List<FaultKind> WEATHER =
+            List.of(
+                    FaultKind.PACKETS_HOLD,
+                    FaultKind.PACKETS_HOLD,
+                    FaultKind.PACKETS_HOLD_LEADER,
+                    FaultKind.PACKETS_DUPLICATE,
+                    FaultKind.PACKETS_LOSS,
+                    FaultKind.PACKETS_DELAY,
+                    FaultKind.PARTITION_LINK,
+                    FaultKind.CLOCK_DRIFT,
+                    FaultKind.CLOCK_JUMP);
+
+    /** Every kind that {@link #test} may plan. */
+    static final Set<FaultKind> KINDS =
+            Stream.of(
+                            DEPOSING,
+                            ABSENCES,
+                            CRASHES,
+                            WEATHER,
+                            List.of(
+                                    FaultKind.PARTITION_BARE_MAJORITY,
+                                    FaultKind.PARTITION_MAJORITY))
+                    .flatMap(List::stream)
+                    .collect(Collectors.toUnmodifiableSet());
+
+    private static final Trigger ELECTED = new Trigger.LeaderElected();
+    private static final Trigger WRITTEN = new Trigger.WriteAcknowledged();
+
+    /** No episode is expected to take less. */
+    private static final long EPISODE_MILLIS_MIN = 800;
+
+    private final Random random;
+    private final List<String> members;
+    private final Set<FaultKind> possible;
+
+    /** The kinds that this storm uses. */
+    private final Set<FaultKind> chosen;
+
+    private final List<PlannedFault> faults = new ArrayList<>();
+
+    /** What the next fault waits for. */
+    private Trigger next = Trigger.TIME;
+
+    private long earliestMillis;
+
+    private Storm(long seed, List<String> members, Set<FaultKind> possible, long firstMillis) {
+        this.random = new Random(new SplittableRandom(seed).nextLong());
+        this.members = members;
+        this.possible =
+                possible.stream()
+                        .filter(kind -> members.size() > 1 || !kind.needsSeveralNodes())
+                        .collect(Collectors.toCollection(() -> EnumSet.noneOf(FaultKind.class)));
+        this.chosen = EnumSet.noneOf(FaultKind.class);
+        this.chosen.addAll(this.possible);
+        this.earliestMillis = firstMillis;
+    }
+
+    /** Returns whether a plan is a storm, of which only the first faults need to start. */
+    public static boolean made(FaultPlan plan) {
+        return plan.faults().stream()
+                .anyMatch(
+                        fault ->
+                                fault.trigger()
+                                                instanceof
+                                                Trigger.OfFault(long _, Trigger.Stage stage)
+                                        && stage == Trigger.Stage.RECOVERED);
+    }
+
+    /**
+     * Plans one of many short runs. Each seed has its own part of the faults, because some bugs
+     * show only if other faults do not disturb.
+     */
+    public static FaultPlan search(
+            long seed, List<String> members, Set<FaultKind> possible, long runMillis) {
+        Storm storm = new Storm(seed, members, possible, 0);
+        storm.earliestMillis = 500 + storm.random.nextInt(400);
+        int percent = 40 + storm.random.nextInt(60);
+        storm.chosen.removeIf(_ -> storm.random.nextInt(100) >= percent);
+        return storm.fill(
+                runMillis, storm.possible.stream().filter(kind -> !kind.byNameOnly()).toList());
+    }
+
+    /** Plans a single test. It begins with the faults that have found the most bugs. */
+    static FaultPlan test(
+            long seed, List<String> members, Set<FaultKind> possible, long runMillis) {
+        Storm storm = new Storm(seed, members, possible, Math.min(1_000, runMillis / 8));
+        if (members.size() >= 3) {
+            // The old leader must still be cut off when its successor takes writes.
+            storm.chain(
+                    storm.pick(List.of(FaultKind.PARTITION_LEADER_ALONE)),
+                    Target.LEADER,
+                    2_000,
+                    WRITTEN);
+            storm.rest();
+        }
+        return storm.fill(runMillis, WEATHER);
+    }
+
+    /**
+     * @param others the kinds for faults that aim at nothing
+     */
+    private FaultPlan fill(long runMillis, List<FaultKind> others) {
+        for (; earliestMillis < runMillis; earliestMillis += EPISODE_MILLIS_MIN) {
+            int draw = random.nextInt(members.size() < 3 ? 3 : 10);
+            if (draw < 2) {
+                scatter(others);
+            } else if (draw < 3) {
+                crashes();
+            } else if (draw < 4) {
+                elections();
+            } else {
+                chase();
+            }
+            if (members.size() >= 3 && random.nextInt(3) == 0) {
+                chain(
+                        possible.contains(FaultKind.PARTITION_BARE_MAJORITY)
+                                ? FaultKind.PARTITION_BARE_MAJORITY
+                                : null,
+                        random.nextBoolean() ? Target.LEADER : Target.ANY,
+                        1,
+                        Trigger.TIME);
+            }
+            if (random.nextInt(4) > 0) {
+                rest();
+            }
+        }
+        return new FaultPlan(faults);
+    }
+
+    /**
+     * Deposes one leader after another. The one before returns as soon as its successor is elected,
+     * or has taken a write.
+     */
+    private void chase() {
+        if (random.nextInt(3) == 0) {
+            chain(pick(ABSENCES), Target.NOT_LEADER, between(50, 800), Trigger.TIME);
+        }
+        for (int left = 1 + random.nextInt(4); left > 0; left--) {
+            if (random.nextInt(4) == 0) {
+                weather();
+            }
+            boolean writes = random.nextInt(4) == 0;
+            chain(
+                    pick(DEPOSING),
+                    Target.LEADER,
+                    writes && random.nextBoolean() ? between(500, 1_200) : 1,
+                    writes ? WRITTEN : ELECTED);
+        }
+    }
+
+    /** Lets all nodes stand for election at once, while messages misbehave. */
+    private void elections() {
+        weather();
+        chain(
+                pick(List.of(FaultKind.PARTITION_MAJORITY, FaultKind.PARTITION_MINORITY)),
+                Target.ANY,
+                between(300, 1_200),
+                Trigger.TIME);
+        weather();
+        if (random.nextBoolean()) {
+            crashes();
+        }
+    }
+
+    private void crashes() {
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            FaultKind kind = pick(CRASHES);
+            chain(
+                    kind,
+                    kind == null ? Target.ANY : kind.target(),
+                    between(1, random.nextBoolean() ? 20 : 400),
+                    Trigger.TIME);
+        }
+    }
+
+    private void scatter(List<FaultKind> kinds) {
+        if (random.nextBoolean()) {
+            weather();
+        }
+        FaultKind kind = pick(kinds);
+        chain(
+                kind,
+                kind == null ? Target.ANY : Target.drawn(kind, random.nextInt(Target.DRAWN)),
+                between(50, 1_200),
+                Trigger.TIME);
+    }
+
+    /** Adds a fault that begins with the next one, and that nothing waits for. */
+    private void weather() {
+        FaultKind kind = pick(WEATHER);
+        if (kind != null) {
+            add(kind, kind.target(), between(200, 1_500), Trigger.TIME);
+        }
+    }
+
+    private void chain(@Nullable FaultKind kind, Target target, long millis, Trigger until) {
+        if (kind != null) {
+            add(kind, target, millis, until);
+            next = new Trigger.OfFault(faults.size(), Trigger.Stage.ENDED);
+        }
+    }
+
+    private void rest() {
+        if (next instanceof Trigger.OfFault(long id, Trigger.Stage _)) {
+            next = new Trigger.OfFault(id, Trigger.Stage.RECOVERED);
+        }
+    }
+
+    private void add(FaultKind kind, Target target, long millis, Trigger until) {
+        List<String> order = new ArrayList<>(members);
+        Collections.shuffle(order, random);
+        SortedMap<String, Long> parameters = kind.drawParameters(random);
+        if (until.equals(Trigger.TIME)) {
+            parameters.computeIfPresent(Among.SELECTION.name(), (_, _) -> between(2, 1_000_000));
+        }
+        faults.add(
+                new PlannedFault(
+                        faults.size() + 1L,
+                        kind,
+                        target,
+                        next,
+                        earliestMillis,
+                        until,
+                        earliestMillis + millis,
+                        order,
+                        parameters));
+    }
+
+    /** Returns one of the kinds that this storm uses, or else one that is possible, or null. */
+    private @Nullable FaultKind pick(List<FaultKind> kinds) {
+        List<FaultKind> left = kinds.stream().filter(chosen::contains).toList();
+        left = left.isEmpty() ? kinds.stream().filter(possible::contains).toList() : left;
+        return left.isEmpty() ? null : left.get(random.nextInt(left.size()));
+    }
+
+    private long between(long from, long to) {
+        return from + random.nextLong(to - from);
+    }
+}
