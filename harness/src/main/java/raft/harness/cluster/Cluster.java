@@ -7,6 +7,7 @@ import raft.harness.faults.FaultKind;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A cluster of the system under test. Only one thread may call it. No method blocks except {@link
@@ -135,6 +136,15 @@ public interface Cluster extends AutoCloseable {
      */
     default List<String> refusing() {
         return List.of();
+    }
+
+    /**
+     * Returns what is known about the end of a stuck cluster's progress, or "".
+     *
+     * @param away the nodes that a fault keeps away
+     */
+    default String standstill(Set<String> away) {
+        return "";
     }
 
     /** Ends the cluster and removes everything that belongs to it. */

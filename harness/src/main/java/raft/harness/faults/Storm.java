@@ -84,6 +84,9 @@ public final class Storm {
     /** No episode is expected to take less. */
     private static final long EPISODE_MILLIS_MIN = 800;
 
+    /** Longer than most election timeouts. */
+    private static final long HURRY_MILLIS = 2_000;
+
     private final Random random;
     private final List<String> members;
     private final Set<FaultKind> possible;
@@ -97,6 +100,12 @@ public final class Storm {
     private Trigger next = Trigger.TIME;
 
     private long earliestMillis;
+
+    /**
+     * Whether elections begin at once, because the clock of a chosen node jumps. That also lets a
+     * former leader win again.
+     */
+    private boolean hurries;
 
     private Storm(long seed, List<String> members, Set<FaultKind> possible, long firstMillis) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
@@ -129,6 +138,8 @@ public final class Storm {
             long seed, List<String> members, Set<FaultKind> possible, long runMillis) {
         Storm storm = new Storm(seed, members, possible, 0);
         storm.earliestMillis = 500 + storm.random.nextInt(400);
+        storm.hurries =
+                possible.contains(FaultKind.CLOCK_JUMP_LEADER) && storm.random.nextBoolean();
         int percent = 40 + storm.random.nextInt(60);
         storm.chosen.removeIf(_ -> storm.random.nextInt(100) >= percent);
         return storm.fill(
@@ -155,7 +166,9 @@ public final class Storm {
      * @param others the kinds for faults that aim at nothing
      */
     private FaultPlan fill(long runMillis, List<FaultKind> others) {
-        for (; earliestMillis < runMillis; earliestMillis += EPISODE_MILLIS_MIN) {
+        for (;
+                earliestMillis < runMillis;
+                earliestMillis += hurries ? EPISODE_MILLIS_MIN / 3 : EPISODE_MILLIS_MIN) {
             int draw = random.nextInt(members.size() < 3 ? 3 : 10);
             if (draw < 2) {
                 scatter(others);
@@ -195,12 +208,35 @@ public final class Storm {
                 weather();
             }
             boolean writes = random.nextInt(4) == 0;
+            long deposedId = faults.size() + 1L;
             chain(
                     pick(DEPOSING),
                     Target.LEADER,
                     writes && random.nextBoolean() ? between(500, 1_200) : 1,
                     writes ? WRITTEN : ELECTED);
+            if (hurries && faults.size() == deposedId) {
+                hurry(deposedId);
+            }
         }
+    }
+
+    /**
+     * Makes a follower's timer expire when a fault has started, or a little later, so that the old
+     * leader gets some requests first.
+     */
+    private void hurry(long fault) {
+        Trigger after = next;
+        next = new Trigger.OfFault(fault, Trigger.Stage.STARTED);
+        if (random.nextBoolean()) {
+            add(FaultKind.CLOCK_DRIFT, Target.NOT_LEADER, between(1, 150), Trigger.TIME);
+            next = new Trigger.OfFault(faults.size(), Trigger.Stage.ENDED);
+        }
+        add(
+                FaultKind.CLOCK_JUMP_LEADER,
+                random.nextBoolean() ? Target.REJOINED_LAST : Target.NOT_LEADER,
+                1,
+                Trigger.TIME);
+        next = after;
     }
 
     /** Lets all nodes stand for election at once, while messages misbehave. */
@@ -267,6 +303,9 @@ public final class Storm {
         SortedMap<String, Long> parameters = kind.drawParameters(random);
         if (until.equals(Trigger.TIME)) {
             parameters.computeIfPresent(Among.SELECTION.name(), (_, _) -> between(2, 1_000_000));
+        }
+        if (kind == FaultKind.CLOCK_JUMP_LEADER) {
+            parameters.put(Among.JUMP.name(), HURRY_MILLIS);
         }
         faults.add(
                 new PlannedFault(

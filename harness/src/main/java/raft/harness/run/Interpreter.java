@@ -84,6 +84,8 @@ public final class Interpreter {
      */
     private static final long UNTIL_PATIENCE_MILLIS = 10_000;
 
+    private static final long STORM_PATIENCE_MILLIS_MIN = 1_500;
+
     /**
      * @param runNanos how long the workload runs
      * @param concurrency number of client processes at a time
@@ -207,6 +209,9 @@ public final class Interpreter {
     /** The members that clients use. */
     private final List<String> serving;
 
+    /** When a leader was first seen; 0 until then. */
+    private long firstLeaderMillis;
+
     private boolean observing;
     private long nextObserveNanos;
     private long nextProgressNanos;
@@ -258,6 +263,8 @@ public final class Interpreter {
             readEverything();
             compareStates();
         }
+        record.standstill =
+                record.stuckNanos > 0 ? cluster.standstill(Set.copyOf(record.stuckWithout)) : "";
         drain(now() + options.operationTimeoutNanos * workload.retry().attempts + 1_000_000_000L);
         record.ended(now());
         return record;
@@ -540,7 +547,7 @@ public final class Interpreter {
         long nextMillis = nextStartMillis();
         for (PlannedFault fault : List.copyOf(inForce.values())) {
             long endsMillis = endMillis.getOrDefault(fault.id(), fault.endMillis());
-            long latestMillis = Math.max(endsMillis, changedMillis) + UNTIL_PATIENCE_MILLIS;
+            long latestMillis = Math.max(endsMillis, changedMillis) + patienceMillis();
             if (endsMillis > nowMillis) {
                 nextMillis = Math.min(nextMillis, endsMillis);
             } else if (awaitsMajority(fault)) {
@@ -556,6 +563,17 @@ public final class Interpreter {
             }
         }
         return nextMillis * 1_000_000;
+    }
+
+    /**
+     * A storm gives an event a few times as long as the first election took. Other faults may make
+     * the event impossible.
+     */
+    private long patienceMillis() {
+        return isStorm
+                ? Math.clamp(
+                        4 * firstLeaderMillis, STORM_PATIENCE_MILLIS_MIN, UNTIL_PATIENCE_MILLIS)
+                : UNTIL_PATIENCE_MILLIS;
     }
 
     /** Returns whether this fault has left a bare majority, which has not taken a write yet. */
@@ -610,7 +628,10 @@ public final class Interpreter {
      */
     private void postpone(long nowMillis) {
         PlannedFault next = waiting.peekFirst();
-        if (next == null || nextStartMillis() > nowMillis) {
+        // The faults of a storm wait for each other anyway.
+        if (next == null
+                || nextStartMillis() > nowMillis
+                || (isStorm && !resolvedFaults.isEmpty())) {
             return;
         }
         long lateMillis = nowMillis - next.startMillis();
@@ -839,6 +860,10 @@ public final class Interpreter {
             throw new RecordingFailedException(e);
         }
         state.observed(nodes);
+        firstLeaderMillis =
+                firstLeaderMillis == 0 && state.leader() != null
+                        ? 1 + now() / 1_000_000
+                        : firstLeaderMillis;
     }
 
     // ---- The history ----

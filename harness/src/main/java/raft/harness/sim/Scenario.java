@@ -197,6 +197,8 @@ public record Scenario(
             // Our node may wait for ever after some disk faults, and its search has its own checks
             // of progress.
             possible.remove(FaultKind.PARTITION_BARE_MAJORITY);
+            // Its timers use the monotonic clock, so a jump starts no election.
+            possible.remove(FaultKind.CLOCK_JUMP_LEADER);
             return Storm.search(seed, members, possible, runMillis);
         }
         long spacingMillis = 300L + Keyed.below(Keyed.key(seed, Purpose.PLAN, 0, 0, 1), 2_500);

@@ -45,7 +45,6 @@ public final class Course {
                     Map.entry(Rules.ELECTION, "§5.2: from whom does a candidate need votes?"),
                     Map.entry(Rules.ELECTION_TIMER, "Figure 2, Rules for Followers"),
                     Map.entry(Rules.LIVENESS_OF_ELECTIONS, "§5.2: split votes and random timeouts"),
-                    Map.entry(Rules.LIVENESS, "Figure 2, Rules for Leaders: nextIndex"),
                     Map.entry(
                             Rules.LIVENESS_OF_REPLICATION,
                             "Figure 2, Rules for Leaders: nextIndex"),

@@ -7,6 +7,7 @@ import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.judge.RaftRules;
+import raft.harness.judge.Rules;
 import raft.harness.program.Message;
 
 import tools.jackson.databind.JsonNode;
@@ -317,6 +318,19 @@ final class NodeState {
         for (JsonNode entry : entries) {
             log.add(LogLine.of(index++, entry));
             LogLine added = log.getLast();
+            long termBefore = termAt(added.index() - 1);
+            if (reports && added.term() > 0 && added.term() < termBefore) {
+                rules.broken(
+                        Rules.LOG_MATCHING,
+                        node
+                                + " has an entry of term "
+                                + added.term()
+                                + " at index "
+                                + added.index()
+                                + ", behind one of term "
+                                + termBefore
+                                + "; no leader has such a log");
+            }
             changed("log", added.index() + "/" + added.term(), added.summary(), millis);
         }
         if (lastIndex() < lastBefore) {

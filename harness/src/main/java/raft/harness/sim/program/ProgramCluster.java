@@ -90,6 +90,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
             new RaftRules((rule, words) -> Judgment.violation(rule, words).at(utcMillis()));
     final HardSituations hard = new HardSituations();
     private final Traffic traffic;
+    private final Standstill standstill = new Standstill();
     private final ProcessFaults processFaults = new ProcessFaults(this);
     private final Map<Link, Long> sentCounts = new HashMap<>();
     private final Map<Long, Request> waiting = new TreeMap<>();
@@ -444,6 +445,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         messageCount++;
         long leading = from.state.role().equals("leader") ? from.state.term() : -1;
         route(from, message);
+        standstill.sent(from, nodesByName.get(message.to()), message, nowNanos());
         if (from.state.role().equals("leader") && from.state.term() != leading) {
             elected(from, from.state.term());
         }
@@ -712,6 +714,11 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
                             return guesses ? traffic.guessed(status, node.number) : status;
                         })
                 .toList();
+    }
+
+    @Override
+    public String standstill(Set<String> away) {
+        return standstill.words(nodes.stream().filter(node -> !away.contains(node.name)).toList());
     }
 
     @Override

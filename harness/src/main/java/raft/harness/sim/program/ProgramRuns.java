@@ -63,6 +63,12 @@ public final class ProgramRuns {
 
     private static final int CONCURRENCY = 6;
 
+    /**
+     * Clients hang on a leader that is cut off. Others must be free to write to its successor at
+     * once.
+     */
+    private static final int SEARCH_CONCURRENCY = 30;
+
     private final Program program;
     private final Abilities abilities;
     private final ProcessPool pool;
@@ -223,7 +229,7 @@ public final class ProgramRuns {
                 Storm.search(seed, Scenario.members(options), possible, runMillis),
                 runMillis * 1_000_000,
                 RATES.get(Keyed.below(draw, RATES.size())),
-                CONCURRENCY,
+                SEARCH_CONCURRENCY,
                 TIMEOUT_NANOS,
                 workload.equals(Scenario.REGISTER)
                         ? REGISTERS.get(Keyed.below(Keyed.part(draw, 1), REGISTERS.size()))
@@ -232,7 +238,7 @@ public final class ProgramRuns {
     }
 
     /** Generates a scenario from a seed, with the settings of one of the course's chapters. */
-    Scenario scenario(long seed, Chapter of, long runMillis) {
+    public Scenario scenario(long seed, Chapter of, long runMillis) {
         SimOptions options =
                 SimOptions.swarm(seed).withNodes(of.nodeCount).withChapter(of.number());
         return new Scenario(

@@ -11,6 +11,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.Callable;
 
 /** {@code ./raft dev bench program}: speed of the lab with programs that speak JSON lines. */
@@ -37,7 +39,9 @@ public final class ProgramBenchCommand implements Callable<Integer> {
         var figures =
                 ProgramBench.measure(
                         quick ? 1 : 5, quick ? 3 : 5, line -> SimCommand.print(out, line));
-        SimCommand.print(out, JsonMapper.shared().writeValueAsString(figures));
+        Map<String, Object> all = new LinkedHashMap<>(figures);
+        all.put("search", SearchBench.measure(quick ? 1 : 5, line -> SimCommand.print(out, line)));
+        SimCommand.print(out, JsonMapper.shared().writeValueAsString(all));
         return 0;
     }
 }
