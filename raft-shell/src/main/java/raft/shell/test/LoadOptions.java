@@ -252,6 +252,18 @@ final class LoadOptions {
         }
     }
 
+    /**
+     * Returns whether more clusters may run at the same time: only in a long storm that the user
+     * has not asked for by name.
+     */
+    boolean leavesRoomBeside() {
+        return givenFaults == null
+                && faults.equals(Storm.LABEL)
+                && plan == null
+                && scenario == null
+                && time.toSeconds() >= 30;
+    }
+
     Workload makeWorkload(long seed) {
         return scenario == null
                 ? Workloads.parse(workload).make(seed, concurrency, rate)

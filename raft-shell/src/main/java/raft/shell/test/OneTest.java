@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -73,9 +74,15 @@ final class OneTest {
 
     /**
      * @param root the folder of all runs
+     * @param isOver whether the run is not needed any more
      * @throws IOException if the run cannot be saved; the message is for the user
      */
-    Results run(Path root, Duration checkTime, Consumer<String> progress, Stopping stop)
+    Results run(
+            Path root,
+            Duration checkTime,
+            Consumer<String> progress,
+            Stopping stop,
+            BooleanSupplier isOver)
             throws IOException, InterruptedException {
         FaultPlan saved = load.savedPlan(members, programs.isGiven() || !subject.isVirtual());
         FaultChoice choice =
@@ -116,7 +123,7 @@ final class OneTest {
                             pace -> tune(pace, choice, progress),
                             new Budget(checkTime, Runtime.getRuntime().maxMemory() / 2),
                             progress,
-                            stop::isRequested);
+                            () -> stop.isRequested() || isOver.getAsBoolean());
             if (hasScenario) {
                 keepScenario(results, simulation);
             }
@@ -128,6 +135,10 @@ final class OneTest {
                             + "; free some space, or choose another folder with --store",
                     e);
         }
+    }
+
+    OneTest withSeedPlus(int difference) {
+        return new OneTest(subject, members, load, programs, seed + difference);
     }
 
     /** Returns the hard situations of the finished run, or null if they were not counted. */

@@ -360,8 +360,11 @@ public final class TestCommand
     private Results run(Subject subject, long chosenSeed, Stopping stop)
             throws IOException, InterruptedException {
         OneTest test = new OneTest(subject, members(subject), load, programs, chosenSeed);
+        Path root = store == null ? Home.histories() : store;
         Results results =
-                test.run(store == null ? Home.histories() : store, checkTime, this::tell, stop);
+                !load.leavesRoomBeside() || testCount > 1
+                        ? test.run(root, checkTime, this::tell, stop, () -> false)
+                        : runBesideOthers(test, root, stop);
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
         status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
         print(results, test.reached());
@@ -371,6 +374,27 @@ public final class TestCommand
             status = ExitStatus.UNKNOWN;
         }
         return results;
+    }
+
+    private Results runBesideOthers(OneTest first, Path root, Stopping stop)
+            throws IOException, InterruptedException {
+        SideBySide.Ending ending =
+                SideBySide.run(
+                        (number, isOver) ->
+                                number == 0
+                                        ? first.run(root, checkTime, this::tell, stop, isOver)
+                                        : first.withSeedPlus(number)
+                                                .run(root, checkTime, _ -> {}, stop, isOver),
+                        root,
+                        Duration.ofSeconds(4),
+                        SideBySide::machineLoad);
+        if (ending.otherCount() > 0) {
+            tell(
+                    "the processor was idle, so "
+                            + (ending.otherCount() + 1)
+                            + " clusters with different seeds ran side by side");
+        }
+        return ending.results();
     }
 
     private void print(Results results, @Nullable Set<Hard> reached) {

@@ -78,7 +78,7 @@ final class SystemLoaderTest {
 
     @Test
     void storeWithoutADiskIsNotKilledByDefault() {
-        assertThat(settled("--system hazelcast").load.faults).isEqualTo("partition,pause");
+        assertThat(settled("--system hazelcast").load.faults).isEqualTo("partition,pause,clock?");
         assertThat(settled("--system etcd").load.faults).contains("kill");
     }
 
