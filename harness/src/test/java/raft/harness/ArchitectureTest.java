@@ -38,9 +38,11 @@ final class ArchitectureTest {
                 "zookeeper | faults cluster system",
                 "program | checker.history cluster system judge",
                 "compose | cluster program system",
-                "netns | system host program",
-                "host | checker.history faults cluster system protocol base client",
-                "docker.engine | checker.history faults cluster system protocol base client host",
+                "launcher | faults",
+                "netns | faults system host launcher program",
+                "host | checker.history faults cluster system protocol base client launcher",
+                "docker.engine | checker.history faults cluster system protocol base client host"
+                        + " launcher",
                 "docker | faults cluster system protocol base client docker.engine host",
                 "run | base checker checker.history checker.model faults workload cluster judge"
                         + " report",

@@ -51,7 +51,7 @@ final class AnyStoreFaultsContainersTest {
                                     true);
             assertThat(status).as(said.toString()).isZero();
         }
-        assertThat(said.toString()).contains("off by", "has a flipped bit", "linearizable");
+        assertThat(said.toString()).contains("off by", "has a flipped bit", "so far: valid");
     }
 
     @Test

@@ -36,6 +36,7 @@ final class CommandTreeTest {
                     "N",
                     "INDEX",
                     "NAME",
+                    "PATTERN",
                     "REQUEST",
                     "COMMAND",
                     "DURATION",

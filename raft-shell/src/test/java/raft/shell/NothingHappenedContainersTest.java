@@ -104,8 +104,11 @@ final class NothingHappenedContainersTest {
         // The watchdog may restart the node before the harness sees that it is dead.
         assertThat(failed.get("kill-one-proven")).containsAnyOf("not proven to be healed", "0 of ");
         for (JsonNode fault : results.get("faults")) {
-            if (!fault.get("kind").asString().equals("kill-one")) {
-                assertThat(fault.get("injected").asString()).isEqualTo("indeterminate");
+            String kind = fault.get("kind").asString();
+            if (!kind.equals("kill-one")) {
+                // A launcher that never reported is not even asked to change a clock.
+                assertThat(fault.get("injected").asString())
+                        .isEqualTo(kind.equals("clock-jump") ? "skipped" : "indeterminate");
                 assertThat(fault.get("injectEvidence").size()).isPositive();
             }
         }

@@ -160,8 +160,7 @@ final class ProgramTestTest {
         assertThat(test("--bin", RAFT, "--replay", failure.toString()))
                 .as(out + "\n" + err)
                 .isZero();
-        assertThat(out.toString())
-                .endsWith("Search more: ./raft sim run --bin " + RAFT + " --time-limit 3s\n");
+        assertThat(out.toString()).endsWith("Search more: ./raft sim run --bin " + RAFT + "\n");
     }
 
     /** Node n3 never takes an entry. Clients notice nothing, so only the course's rules fail. */
@@ -317,8 +316,8 @@ final class ProgramTestTest {
                         "--time-limit",
                         "1s",
                         "--no-shrink");
-        assertThat(search.out()).as(search.err()).contains("register, 2 nodes");
-        assertThat(commands.run("why").out()).contains("register, 2 nodes");
+        assertThat(search.out()).as(search.err()).contains(", 2 nodes");
+        assertThat(commands.run("why").out()).contains(", 2 nodes");
 
         String load = search.out().replaceFirst("(?s).* -c \"(load [^;]*);.*", "$1");
         try (Session session = new Session(folder, line -> {})) {

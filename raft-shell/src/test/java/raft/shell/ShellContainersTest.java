@@ -111,7 +111,7 @@ final class ShellContainersTest {
         assertThat(typed(person, "heal"))
                 .contains("fault 1 healed")
                 .contains("firewall dropped IPv4 probes: none");
-        await(person, "log", said -> said.contains("the logs agree"));
+        await(person, "try log", said -> said.contains("the logs agree"));
         assertThat(typed(person, "workload stop")).contains("register has stopped");
         assertThat(typed(person, "get y", "faults")).contains("ok  2").contains("no active faults");
         assertThat(typed(person, "check")).contains("valid");

@@ -39,7 +39,8 @@ final class SimRunTest {
 
     @Test
     void replayOfARecordedRunUsesItsPlantedBug() {
-        String options = "--bug X2 --workload lock --time-limit 1s --seed 6";
+        String options =
+                "--bug X2 --workload lock --time-limit 1s --seed 6 --faults partition,kill,pause";
         assertThat(new Commands(root).simulate(options).status()).isEqualTo(1);
 
         String file = root.resolve("latest/scenario.json").toString();

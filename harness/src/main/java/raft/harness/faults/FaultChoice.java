@@ -206,8 +206,22 @@ public record FaultChoice(List<Request> requests) {
                 + (near.isEmpty() || first.isEmpty() ? families + ", storm, all, none" : near);
     }
 
-    /** Returns a choice of exactly the kinds that a plan uses, with one request per family. */
+    /**
+     * Returns a choice of exactly the kinds that a plan uses, with one request per family. As in a
+     * default run, clocks beside other faults are optional.
+     */
     public static FaultChoice ofPlan(FaultPlan plan) {
+        if (Storm.made(plan)) {
+            return new FaultChoice(
+                    List.of(
+                            new Request(
+                                    Storm.LABEL,
+                                    plan.faults().stream()
+                                            .map(PlannedFault::kind)
+                                            .collect(Collectors.toSet()),
+                                    List.of(),
+                                    true)));
+        }
         Map<Family, Set<FaultKind>> kinds = new EnumMap<>(Family.class);
         for (PlannedFault fault : plan.faults()) {
             kinds.computeIfAbsent(fault.kind().family(), f -> EnumSet.noneOf(FaultKind.class))
@@ -216,7 +230,12 @@ public record FaultChoice(List<Request> requests) {
         List<Request> requests = new ArrayList<>();
         kinds.forEach(
                 (family, drawn) ->
-                        requests.add(new Request(family.label(), drawn, List.of(), true)));
+                        requests.add(
+                                new Request(
+                                        family.label(),
+                                        drawn,
+                                        List.of(),
+                                        family != Family.CLOCK || kinds.size() == 1)));
         return new FaultChoice(requests);
     }
 

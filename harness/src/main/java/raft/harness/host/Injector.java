@@ -159,7 +159,7 @@ final class Injector implements AutoCloseable {
                             process,
                             new Disks(host, process),
                             new DamagedFiles(host, process, options.damagedFiles()),
-                            new Launched(host),
+                            new Launched(host, statuses),
                             host.process().limits(),
                             new Lane("faults-" + host.node()),
                             new Lane("clocks-" + host.node())));

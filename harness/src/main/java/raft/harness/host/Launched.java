@@ -6,6 +6,7 @@ import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
 import raft.harness.launcher.Adjustment;
 import raft.harness.launcher.Launcher;
+import raft.harness.protocol.StatusProbe;
 
 import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;
@@ -16,9 +17,14 @@ import java.util.concurrent.locks.LockSupport;
 final class Launched {
     private static final long PAUSE_NANOS = 25_000_000;
 
-    private final NodeHost host;
+    private static final int LOOKS_PER_STATUS = 10;
+    private static final long STATUS_MILLIS = 200;
 
-    Launched(NodeHost host) {
+    private final NodeHost host;
+    private final StatusProbe statuses;
+
+    Launched(NodeHost host, StatusProbe statuses) {
+        this.statuses = statuses;
         this.host = host;
     }
 
@@ -39,7 +45,11 @@ final class Launched {
                             fault,
                             action,
                             injects);
-            while (!Thread.currentThread().isInterrupted()) {
+            for (int looks = 1; !Thread.currentThread().isInterrupted(); looks++) {
+                // An idle node may read its clock only to answer.
+                if (looks % LOOKS_PER_STATUS == 0) {
+                    var _ = statuses.askNow(host.node(), STATUS_MILLIS);
+                }
                 LockSupport.parkNanos(PAUSE_NANOS);
                 FaultOutcome outcome = change.look(host.process().state().running());
                 if (outcome != null) {

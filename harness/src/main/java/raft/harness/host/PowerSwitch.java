@@ -4,6 +4,12 @@ import java.io.IOException;
 
 /** The power of the filesystems that hold one node's files. */
 public interface PowerSwitch {
+    /**
+     * For ext4: a long time between commits, and no flush for a rename, so that only the node's own
+     * syncs save data.
+     */
+    String MOUNT_OPTIONS = "noatime,commit=3600,noauto_da_alloc,noinit_itable";
+
     /** Writes all their data to the disk. */
     void flush() throws IOException;
 

@@ -1,6 +1,5 @@
 package raft.harness.netns;
 
-import raft.harness.docker.engine.LoopVolumes;
 import raft.harness.faults.Needs;
 import raft.harness.files.ShellWords;
 import raft.harness.host.NodeFiles;
@@ -68,7 +67,7 @@ layer $RAFT_SCRATCH/source "$RAFT_WORK" work || {
 
     private static final String MOUNT =
             "mount -t ext4 -o loop,"
-                    + LoopVolumes.MOUNT_OPTIONS
+                    + PowerSwitch.MOUNT_OPTIONS
                     + " "
                     + SCRATCH
                     + "/"

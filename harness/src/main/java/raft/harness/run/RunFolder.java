@@ -63,9 +63,10 @@ public final class RunFolder {
     }
 
     /**
-     * Synchronized, because all threads of this process use the same name for the temporary link.
+     * Makes a run the newest one. Synchronized, because all threads of this process use the same
+     * name for the temporary link.
      */
-    private static synchronized void pointLatest(Path root, Path path) throws IOException {
+    public static synchronized void pointLatest(Path root, Path path) throws IOException {
         Path fresh = root.resolve("latest.new-" + ProcessHandle.current().pid());
         Files.deleteIfExists(fresh);
         Files.createSymbolicLink(fresh, root.relativize(path));

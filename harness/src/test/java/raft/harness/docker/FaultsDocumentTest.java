@@ -39,7 +39,7 @@ final class FaultsDocumentTest {
             }
         }
         assertThat(kinds)
-                .containsExactlyElementsOf(
+                .containsExactlyInAnyOrderElementsOf(
                         Arrays.stream(FaultKind.values()).map(FaultKind::label).toList());
     }
 }

@@ -239,10 +239,9 @@ final class LeavingsContainersTest {
             Files.copy(
                     project.resolve("docker").resolve(file), copy.resolve("docker").resolve(file));
         }
-        Path faults = Files.createDirectories(copy.resolve("docker/faults"));
-        try (Stream<Path> files = Files.list(project.resolve("docker/faults"))) {
+        try (Stream<Path> files = Files.walk(project.resolve("docker/faults"))) {
             for (Path file : files.toList()) {
-                Files.copy(file, faults.resolve(file.getFileName()));
+                Files.copy(file, copy.resolve(project.relativize(file)));
             }
         }
         Files.writeString(

@@ -50,6 +50,7 @@ public final class HelpTopics {
                         "  keys=N       number of keys in use at the same time",
                         "  per-key=N    requests per key before a new key takes its place",
                         "  writes=N     the same, but counts only writes (register, cas-register)",
+                        "  repeat=on    some keys get only the values 0, 1 and 2 (the same two)",
                         "  reads=N      some clients only read; the others read N % of the time",
                         "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",
@@ -74,6 +75,7 @@ public final class HelpTopics {
             lines.add(line.toString());
         }
         lines.add("  'test --faults' takes a list of kinds, recipes or families, 'all' or 'none'.");
+        lines.add("  'storm' alone chains faults that aim at Raft's hard situations.");
         lines.add(
                 "  * marks a kind that runs only if you name it; naming its family is not enough");
         lines.add("  + marks a recipe: a fixed sequence of faults");

@@ -7,6 +7,8 @@ import com.github.dockerjava.api.model.Volume;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.host.PowerSwitch;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +20,6 @@ import java.util.Objects;
  * removed, by whomever. Thread-safe.
  */
 public final class LoopVolumes implements AutoCloseable {
-    /**
-     * A long time between commits, and no flush for a rename, so that only the node's own syncs
-     * save data.
-     */
-    public static final String MOUNT_OPTIONS = "noatime,commit=3600,noauto_da_alloc,noinit_itable";
 
     private static final long COMMAND_MILLIS = 60_000;
 
@@ -61,7 +58,14 @@ public final class LoopVolumes implements AutoCloseable {
                     .createVolumeCmd()
                     .withName(volume)
                     .withLabels(labels)
-                    .withDriverOpts(Map.of("type", "ext4", "device", device, "o", MOUNT_OPTIONS))
+                    .withDriverOpts(
+                            Map.of(
+                                    "type",
+                                    "ext4",
+                                    "device",
+                                    device,
+                                    "o",
+                                    PowerSwitch.MOUNT_OPTIONS))
                     .exec();
         } catch (IOException | RuntimeException e) {
             problem =

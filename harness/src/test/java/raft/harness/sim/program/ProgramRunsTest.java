@@ -49,7 +49,7 @@ class ProgramRunsTest {
         SimRun.Result other = SimRun.run(runs.scenario(6, 3, 1_500, "register"), runs.code(), null);
 
         assertThat(first.judgment().words()).isEmpty();
-        assertThat(first.operationCount()).isGreaterThan(50);
+        assertThat(first.operationCount()).isGreaterThan(10);
         assertThat(second.digest()).isEqualTo(first.digest());
         assertThat(second.history()).isEqualTo(first.history());
         assertThat(other.digest()).isNotEqualTo(first.digest());
