@@ -74,6 +74,7 @@ public final class Storm {
                             WEATHER,
                             List.of(
                                     FaultKind.PARTITION_BARE_MAJORITY,
+                                    FaultKind.PARTITION_LEADER_DEAF,
                                     FaultKind.PARTITION_MAJORITY))
                     .flatMap(List::stream)
                     .collect(Collectors.toUnmodifiableSet());
@@ -169,24 +170,26 @@ public final class Storm {
         for (;
                 earliestMillis < runMillis;
                 earliestMillis += hurries ? EPISODE_MILLIS_MIN / 3 : EPISODE_MILLIS_MIN) {
-            int draw = random.nextInt(members.size() < 3 ? 3 : 10);
+            int draw = random.nextInt(members.size() < 3 ? 3 : 14);
             if (draw < 2) {
                 scatter(others);
             } else if (draw < 3) {
                 crashes();
             } else if (draw < 4) {
                 elections();
+            } else if (draw < 5) {
+                straggler();
+            } else if (draw < 6) {
+                echo();
+            } else if (draw < 7) {
+                backlog();
+            } else if (draw < 10 && members.size() >= 5) {
+                comeback();
             } else {
                 chase();
             }
             if (members.size() >= 3 && random.nextInt(3) == 0) {
-                chain(
-                        possible.contains(FaultKind.PARTITION_BARE_MAJORITY)
-                                ? FaultKind.PARTITION_BARE_MAJORITY
-                                : null,
-                        random.nextBoolean() ? Target.LEADER : Target.ANY,
-                        1,
-                        Trigger.TIME);
+                bareMajority(random.nextBoolean() ? Target.LEADER : Target.ANY);
             }
             if (random.nextInt(4) > 0) {
                 rest();
@@ -228,8 +231,7 @@ public final class Storm {
         Trigger after = next;
         next = new Trigger.OfFault(fault, Trigger.Stage.STARTED);
         if (random.nextBoolean()) {
-            add(FaultKind.CLOCK_DRIFT, Target.NOT_LEADER, between(1, 150), Trigger.TIME);
-            next = new Trigger.OfFault(faults.size(), Trigger.Stage.ENDED);
+            idle(between(1, 150));
         }
         add(
                 FaultKind.CLOCK_JUMP_LEADER,
@@ -251,6 +253,89 @@ public final class Storm {
         if (random.nextBoolean()) {
             crashes();
         }
+    }
+
+    /** Keeps a node away for several terms. When it returns, the others cannot do without it. */
+    private void straggler() {
+        int absence = begin(pick(ABSENCES), Target.NOT_LEADER);
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            FaultKind kind = pick(List.of(FaultKind.KILL_LEADER, FaultKind.PAUSE_LEADER));
+            long millis = kind == FaultKind.KILL_LEADER ? between(1, 20) : between(300, 700);
+            chain(kind, Target.LEADER, millis, Trigger.TIME);
+            rest();
+        }
+        endWithTheChain(absence);
+        bareMajority(Target.LEADER);
+    }
+
+    /** Keeps some of a leader's messages until its successor has taken writes for a while. */
+    private void echo() {
+        int hold = begin(pick(List.of(FaultKind.PACKETS_HOLD_LEADER)), Target.LEADER);
+        idle(between(100, 500));
+        chain(
+                pick(List.of(FaultKind.PARTITION_LEADER_ALONE)),
+                Target.LEADER,
+                between(600, 1_200),
+                WRITTEN);
+        endWithTheChain(hold);
+    }
+
+    /** Lets entries pile up: the followers store them, but the leader never hears of that. */
+    private void backlog() {
+        chain(
+                pick(List.of(FaultKind.PARTITION_LEADER_DEAF)),
+                Target.LEADER,
+                between(300, 2_500),
+                Trigger.TIME);
+    }
+
+    /**
+     * Lets a leader copy entries to a minority only. Its successor overwrites them, and then the
+     * old leader stands again.
+     */
+    private void comeback() {
+        FaultKind cut = pick(List.of(FaultKind.PARTITION_LEADER_MINORITY));
+        int hold =
+                begin(
+                        random.nextBoolean() ? pick(List.of(FaultKind.PACKETS_HOLD_LEADER)) : null,
+                        Target.LEADER);
+        chain(cut, Target.LEADER, 1, ELECTED);
+        idle(between(20, 150));
+        chain(pick(List.of(FaultKind.CLOCK_JUMP_LEADER)), Target.REJOINED_LAST, 1, ELECTED);
+        int second = begin(cut, Target.LEADER);
+        endWithTheChain(hold);
+        idle(between(100, 300));
+        endWithTheChain(second);
+    }
+
+    /**
+     * Adds a fault that lasts until {@link #endWithTheChain}.
+     *
+     * @return its index, or -1 if there is no such fault
+     */
+    private int begin(@Nullable FaultKind kind, Target target) {
+        if (kind == null) {
+            return -1;
+        }
+        add(kind, target, 1, Trigger.TIME);
+        next = new Trigger.OfFault(faults.size(), Trigger.Stage.STARTED);
+        return faults.size() - 1;
+    }
+
+    private void endWithTheChain(int index) {
+        if (index >= 0 && index + 1 < faults.size()) {
+            PlannedFault fault = faults.get(index);
+            faults.set(index, fault.on(fault.trigger(), next));
+        }
+    }
+
+    /** Lets time pass. Only a fault can do that in a chain, so this takes the mildest one. */
+    private void idle(long millis) {
+        chain(pick(List.of(FaultKind.CLOCK_DRIFT)), Target.NOT_LEADER, millis, Trigger.TIME);
+    }
+
+    private void bareMajority(Target without) {
+        chain(pick(List.of(FaultKind.PARTITION_BARE_MAJORITY)), without, 1, Trigger.TIME);
     }
 
     private void crashes() {

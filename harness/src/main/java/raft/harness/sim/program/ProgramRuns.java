@@ -224,12 +224,13 @@ public final class ProgramRuns {
         possible.removeAll(
                 ProcessFaults.impossible(abilities, false, VirtualMachines::reason).keySet());
         long draw = Keyed.key(seed, Purpose.WORKLOAD, 0, 0, 1);
+        double rate = RATES.get(Keyed.below(draw, RATES.size()));
         return new Scenario(
                 options,
                 Storm.search(seed, Scenario.members(options), possible, runMillis),
                 runMillis * 1_000_000,
-                RATES.get(Keyed.below(draw, RATES.size())),
-                SEARCH_CONCURRENCY,
+                rate,
+                Math.max(SEARCH_CONCURRENCY, (int) rate),
                 TIMEOUT_NANOS,
                 workload.equals(Scenario.REGISTER)
                         ? REGISTERS.get(Keyed.below(Keyed.part(draw, 1), REGISTERS.size()))
