@@ -12,8 +12,6 @@ import java.util.Map;
 /** A run's results as text for a terminal of at least 80 columns. */
 public final class Summary {
     /** One row of the fault table; fits into 80 columns. */
-    private static final String FAULT_LINE = "  %-25s %7s %7s  %-8s %-8s %7s %8s";
-
     private Summary() {}
 
     /**
@@ -77,31 +75,7 @@ public final class Summary {
                                                 count(byOutcome, "info"))));
         if (!results.faults().isEmpty()) {
             lines.add("");
-            lines.add(
-                    String.format(
-                            FAULT_LINE,
-                            "fault",
-                            "from",
-                            "to",
-                            "proven",
-                            "healed",
-                            "outage",
-                            "recovery"));
-            for (Results.FaultResult fault : results.faults()) {
-                lines.add(
-                        String.format(
-                                FAULT_LINE,
-                                fault.kind(),
-                                seconds(fault.askedMillis()),
-                                seconds(fault.healAskedMillis()),
-                                proven(fault.injected()),
-                                proven(fault.healed()),
-                                seconds(fault.longestUnavailableMillis()),
-                                seconds(fault.recoveryMillis())));
-                if (!proven(fault.injected()).equals("yes") && !fault.injectEvidence().isEmpty()) {
-                    lines.add("    " + fault.injectEvidence().getLast());
-                }
-            }
+            lines.addAll(FaultTable.lines(results.faults()));
             results.gates().stream()
                     .filter(gate -> gate.name().equals(Gate.FAULTS_STARTED) && gate.passed())
                     .forEach(gate -> lines.add("  " + gate.words()));
@@ -163,16 +137,7 @@ public final class Summary {
         return byOutcome.getOrDefault(outcome, 0L);
     }
 
-    private static String proven(String status) {
-        return switch (status) {
-            case "installed" -> "yes";
-            case "indeterminate" -> "unproven";
-            case "never" -> "-"; // The run ended first.
-            default -> status;
-        };
-    }
-
-    private static String seconds(long millis) {
+    static String seconds(long millis) {
         return millis < 0 ? "-" : String.format("%.1f s", millis / 1e3);
     }
 }

@@ -39,6 +39,17 @@ final class LoadOptions {
     private static final double RATE_MIN = 0.001;
     private static final double FEW_PER_SECOND = 20;
 
+    /**
+     * In real time, only clients can notice a lost write. With few keys, the next write covers it
+     * before anybody reads it.
+     */
+    private static final int STORM_KEYS = 40;
+
+    /** Some clients hang on a deposed leader, and others must write to its successor. */
+    private static final int STORM_CLIENTS = 40;
+
+    private static final double STORM_RATE = 100;
+
     @Option(
             names = {"-w", "--workload"},
             defaultValue = "register",
@@ -156,17 +167,21 @@ final class LoadOptions {
                         ? programs.timeout(givenTimeout)
                         : Objects.requireNonNullElse(givenTimeout, timeout);
         ParseResult given = spec.commandLine().getParseResult();
+        boolean storms = programs.isRealTime() && faults.equals(Storm.LABEL);
         if (programs.isGiven()
                 && scenario == null
                 && programs.search == null
                 && workload.equals(Scenario.REGISTER)
                 && !given.hasMatchedOption("--workload")) {
-            workload += ":repeat=on";
+            workload += storms ? ":keys=" + STORM_KEYS + ",repeat=on" : ":repeat=on";
         }
         if (!faults.equals("none") && scenario == null) {
-            rate = given.hasMatchedOption("--rate") ? rate : policy.rate();
-            concurrency =
-                    given.hasMatchedOption("--concurrency") ? concurrency : policy.concurrency();
+            if (!given.hasMatchedOption("--rate")) {
+                rate = storms ? STORM_RATE : policy.rate();
+            }
+            if (!given.hasMatchedOption("--concurrency")) {
+                concurrency = storms ? STORM_CLIENTS : policy.concurrency();
+            }
         }
     }
 

@@ -137,8 +137,16 @@ final class OneTest {
         }
     }
 
-    OneTest withSeedPlus(int difference) {
-        return new OneTest(subject, members, load, programs, seed + difference);
+    /**
+     * Returns a test that runs beside this one. Most have three nodes, among which a mistake of one
+     * node more often decides.
+     *
+     * @param number 1 for the first such test
+     * @param keepsSize whether the user has chosen the number of nodes
+     */
+    OneTest beside(int number, boolean keepsSize) {
+        List<String> nodes = keepsSize || number % 3 == 0 ? members : members.subList(0, 3);
+        return new OneTest(subject, nodes, load, programs, seed + number);
     }
 
     /** Returns the hard situations of the finished run, or null if they were not counted. */

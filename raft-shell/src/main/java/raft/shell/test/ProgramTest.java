@@ -300,11 +300,8 @@ final class ProgramTest {
                     ? "No leader was known, so faults hit random nodes. To target the leader, let"
                             + " your\n"
                             + "program report its role in a 'step' message (docs/programs.md)."
-                    : "One run proves little. Try other seeds, and these faults:\n"
-                            + "  --faults partition-leader-chase      many elections with outdated"
-                            + " logs\n"
-                            + "  --faults partition,pause,packets     also late and duplicated"
-                            + " messages";
+                    : "One run proves little. Try other seeds: --faults storm --test-count 10\n"
+                            + "A search in virtual time finds many more bugs (docs/programs.md).";
         }
         return isVirtual() && maelstrom.arguments.isEmpty()
                 ? "One run proves little. Search more: "

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 final class SideBySide {
     private static final int OTHERS_MAX = 3;
-    private static final double IDLE_LOAD_MAX = 0.4;
+    private static final double IDLE_LOAD_MAX = 0.6;
 
     /** One run. */
     interface Test {
@@ -104,13 +104,13 @@ final class SideBySide {
     private void startOthers(ExecutorService threads, Duration lookEvery, DoubleSupplier load) {
         var _ = load.getAsDouble();
         try {
-            for (int number = 1;
-                    number <= OTHERS_MAX
-                            && !firstEnded.await(lookEvery.toMillis(), TimeUnit.MILLISECONDS)
-                            && load.getAsDouble() < IDLE_LOAD_MAX;
-                    number++) {
-                int own = number;
-                threads.execute(() -> runOther(own));
+            int started = 0;
+            while (started < OTHERS_MAX
+                    && !firstEnded.await(lookEvery.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (load.getAsDouble() < IDLE_LOAD_MAX) {
+                    int own = ++started;
+                    threads.execute(() -> runOther(own));
+                }
             }
         } catch (InterruptedException | RejectedExecutionException e) {
             // The first run has ended.

@@ -378,15 +378,18 @@ public final class TestCommand
 
     private Results runBesideOthers(OneTest first, Path root, Stopping stop)
             throws IOException, InterruptedException {
+        boolean keepsSize =
+                spec.commandLine().getParseResult().hasMatchedOption("--nodes")
+                        || programs.maelstrom.nodeCount != null;
         SideBySide.Ending ending =
                 SideBySide.run(
                         (number, isOver) ->
                                 number == 0
                                         ? first.run(root, checkTime, this::tell, stop, isOver)
-                                        : first.withSeedPlus(number)
+                                        : first.beside(number, keepsSize)
                                                 .run(root, checkTime, _ -> {}, stop, isOver),
                         root,
-                        Duration.ofSeconds(4),
+                        Duration.ofSeconds(3),
                         SideBySide::machineLoad);
         if (ending.otherCount() > 0) {
             tell(
