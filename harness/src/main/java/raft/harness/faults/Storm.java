@@ -138,7 +138,7 @@ public final class Storm {
     public static FaultPlan search(
             long seed, List<String> members, Set<FaultKind> possible, long runMillis) {
         Storm storm = new Storm(seed, members, possible, 0);
-        storm.earliestMillis = 500 + storm.random.nextInt(400);
+        storm.earliestMillis = 500L + storm.random.nextInt(400);
         storm.hurries =
                 possible.contains(FaultKind.CLOCK_JUMP_LEADER) && storm.random.nextBoolean();
         int percent = 40 + storm.random.nextInt(60);

@@ -90,8 +90,11 @@ final class Standstill {
                                     + " terms have passed, and no node leads"
                             : "No node leads, and the term stays at " + term);
         }
-        for (ProgramNode node : leader == null ? List.<ProgramNode>of() : present) {
-            if (node != leader && refusals.getOrDefault(node, 0L) >= REPEATS_MIN) {
+        for (ProgramNode node : present) {
+            if (leader == null || node == leader) {
+                continue;
+            }
+            if (refusals.getOrDefault(node, 0L) >= REPEATS_MIN) {
                 sentences.add(
                         node
                                 + " has refused the last "
@@ -99,8 +102,7 @@ final class Standstill {
                                 + " append_entries of "
                                 + leader
                                 + " (Figure 2, Rules for Leaders: nextIndex)");
-            } else if (node != leader
-                    && emptyAppends.getOrDefault(node, 0L) >= REPEATS_MIN
+            } else if (emptyAppends.getOrDefault(node, 0L) >= REPEATS_MIN
                     && node.state.knowsLog()
                     && node.state.lastIndex() < leader.state.lastIndex()) {
                 sentences.add(
