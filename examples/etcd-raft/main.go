@@ -1,5 +1,4 @@
 // Command etcd-raft is one node of a key-value store. It uses etcd's Raft library unmodified.
-//
 // It speaks Maelstrom's protocol (JSON lines) and serves the workload lin-kv; reads go through the log.
 // If the lab offers its protocol extension (docs/programs.md), the node gets its clock, a random seed and a disk
 // folder from the lab, and reports its state after each input line. Otherwise it runs in real time and in memory only.
@@ -109,8 +108,7 @@ func main() {
 			lines <- m
 		}
 	}()
-	start := time.Now()
-	n := newNode(<-lines)
+	start, n := time.Now(), newNode(<-lines)
 	for {
 		var timer <-chan time.Time // stays nil and never fires if the lab gives the time
 		if n.disk == nil {
@@ -226,9 +224,7 @@ func (n *node) work(now int64) {
 			n.send(n.peers[m.To-1], fields{"type": "raft", "about": raft.DescribeMessage(m, nil), "raft": data})
 		}
 		for _, entry := range ready.CommittedEntries {
-			if len(entry.Data) > 0 { // a new leader begins its term with an empty entry
-				n.apply(entry.Data)
-			}
+			n.apply(entry.Data)
 		}
 		n.raft.Advance(ready)
 	}
@@ -239,8 +235,7 @@ func (n *node) work(now int64) {
 
 func (n *node) apply(command []byte) {
 	var r request
-	check(json.Unmarshal(command, &r))
-	if n.applied[r.id()] {
+	if json.Unmarshal(command, &r) != nil || n.applied[r.id()] { // a new leader's empty entry is no request
 		return
 	}
 	n.applied[r.id()] = true
