@@ -43,7 +43,9 @@ final class LoadOptions {
      * In real time, only clients can notice a lost write. With few keys, the next write covers it
      * before anybody reads it.
      */
-    private static final int STORM_KEYS = 40;
+    private static final String STORM_WORKLOAD = "register:keys=40,repeat=on";
+
+    private static final String PROGRAM_WORKLOAD = "register:repeat=on";
 
     /** Some clients hang on a deposed leader, and others must write to its successor. */
     private static final int STORM_CLIENTS = 40;
@@ -143,7 +145,7 @@ final class LoadOptions {
         }
     }
 
-    /** Fills in what the user has left open. */
+    /** Fills in what the user has left open. Call it again once the program is known. */
     void choose(Policy policy, ProgramTest programs) {
         // As in Maelstrom, a promise of availability comes without faults that nobody asked for.
         faults =
@@ -171,9 +173,9 @@ final class LoadOptions {
         if (programs.isGiven()
                 && scenario == null
                 && programs.search == null
-                && workload.equals(Scenario.REGISTER)
+                && List.of(Scenario.REGISTER, PROGRAM_WORKLOAD, STORM_WORKLOAD).contains(workload)
                 && !given.hasMatchedOption("--workload")) {
-            workload += storms ? ":keys=" + STORM_KEYS + ",repeat=on" : ":repeat=on";
+            workload = storms ? STORM_WORKLOAD : PROGRAM_WORKLOAD;
         }
         if (!faults.equals("none") && scenario == null) {
             if (!given.hasMatchedOption("--rate")) {
