@@ -64,9 +64,7 @@ final class LauncherBench implements Callable<Integer> {
                         .add(writesPerSecond(tools.get(), way.getValue()));
             }
         }
-        Map<String, Double> medians = new LinkedHashMap<>();
-        rates.forEach(
-                (way, all) -> medians.put(way, all.stream().sorted().toList().get(all.size() / 2)));
+        Map<String, Double> medians = Medians.of(rates);
         double plain = medians.values().iterator().next();
         medians.forEach(
                 (way, median) ->

@@ -69,9 +69,7 @@ final class SearchBench {
                 }
             }
         }
-        Map<String, Double> medians = new LinkedHashMap<>();
-        rates.forEach(
-                (way, all) -> medians.put(way, all.stream().sorted().toList().get(all.size() / 2)));
+        Map<String, Double> medians = Medians.of(rates);
         double first = medians.values().iterator().next();
         medians.forEach(
                 (way, median) ->

@@ -85,9 +85,7 @@ final class StartBench implements Callable<Integer> {
         } finally {
             FileTools.deleteTree(store);
         }
-        Map<String, Double> medians = new LinkedHashMap<>();
-        seconds.forEach(
-                (way, all) -> medians.put(way, all.stream().sorted().toList().get(all.size() / 2)));
+        Map<String, Double> medians = Medians.of(seconds);
         PrintWriter out = spec.commandLine().getOut();
         double first = medians.values().iterator().next();
         medians.forEach(
