@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.Locale;
 
 /**
@@ -30,7 +31,8 @@ final class Cursor {
 
     private final String file;
     private @Nullable HistoryText rest;
-    private String text;
+    private char[] text;
+    private int length;
     private long firstLine;
 
     /** Column at which {@link #text} begins, counted from 0. */
@@ -41,7 +43,8 @@ final class Cursor {
 
     Cursor(String file, String text, long firstLine) {
         this.file = file;
-        this.text = text;
+        this.text = text.toCharArray();
+        length = text.length();
         this.firstLine = firstLine;
     }
 
@@ -51,42 +54,41 @@ final class Cursor {
      */
     Cursor(String file, HistoryText whole) {
         this.file = file;
-        text = "";
+        text = new char[0];
         firstLine = 1;
         rest = whole;
     }
 
     char peek() {
-        return atEnd() ? END : text.charAt(position);
+        return atEnd() ? END : text[position];
     }
 
     char next() {
-        return atEnd() ? END : text.charAt(position++);
+        return atEnd() ? END : text[position++];
     }
 
     boolean atEnd() {
-        return position >= text.length() && !readOn();
+        return position >= length && !readOn();
     }
 
     private boolean readOn() {
         if (rest == null) {
             return false;
         }
-        // Every read copies the text that is still needed, so read more at once if that text is
-        // long.
-        char[] chunk = new char[Math.max(CHUNK_CHARS, text.length())];
+        if (text.length - length < CHUNK_CHARS) {
+            text = Arrays.copyOf(text, 2 * length + CHUNK_CHARS);
+        }
         try {
             if (position > HistoryText.LONGEST) {
                 throw errorAt(0, HistoryText.tooLong("operation"));
             }
-            int count = rest.read(chunk, 0, chunk.length);
+            int count = rest.read(text, length, CHUNK_CHARS);
             if (count < 0) {
                 rest = null;
                 return false;
             }
-            int before = text.length();
-            text += new String(chunk, 0, count);
-            requireUtf8(before);
+            length += count;
+            requireUtf8(length - count);
             return true;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -101,13 +103,11 @@ final class Cursor {
         if (position < CHUNK_CHARS) {
             return;
         }
-        long lines = text.chars().limit(position).filter(c -> c == '\n').count();
-        firstColumn =
-                lines == 0
-                        ? firstColumn + position
-                        : position - 1L - text.lastIndexOf('\n', position - 1);
-        firstLine += lines;
-        text = text.substring(position);
+        long line = lineAt(position);
+        firstColumn = columnAt(position);
+        firstLine = line;
+        length -= position;
+        System.arraycopy(text, position, text, 0, length);
         position = 0;
     }
 
@@ -117,9 +117,10 @@ final class Cursor {
     }
 
     private void requireUtf8(int from) throws HistoryFormatException {
-        int bad = text.indexOf(NO_UTF8, from);
-        if (bad >= 0) {
-            throw errorAt(bad, "these bytes are not UTF-8");
+        for (int at = from; at < length; at++) {
+            if (text[at] == NO_UTF8) {
+                throw errorAt(at, "these bytes are not UTF-8");
+            }
         }
     }
 
@@ -132,7 +133,7 @@ final class Cursor {
     }
 
     String between(int from, int to) {
-        return text.substring(from, to);
+        return new String(text, from, to - from);
     }
 
     void enter() throws HistoryFormatException {
@@ -150,14 +151,26 @@ final class Cursor {
     }
 
     HistoryFormatException errorAt(int at, String problem) {
-        int lineEnd = text.lastIndexOf('\n', at - 1);
-        long lineStart = lineEnd < 0 ? -firstColumn : lineEnd + 1L;
-        return new HistoryFormatException(file, lineAt(at), at - lineStart + 1, problem);
+        return new HistoryFormatException(file, lineAt(at), columnAt(at) + 1, problem);
+    }
+
+    /** Returns the column of a position, counted from 0. */
+    private long columnAt(int at) {
+        for (int before = Math.min(at, length) - 1; before >= 0; before--) {
+            if (text[before] == '\n') {
+                return at - 1L - before;
+            }
+        }
+        return firstColumn + at;
     }
 
     /** Returns the line of a position, counted from 1. */
     long lineAt(int at) {
-        return firstLine + text.chars().limit(at).filter(c -> c == '\n').count();
+        int lines = 0;
+        for (int i = Math.min(at, length) - 1; i >= 0; i--) {
+            lines += text[i] == '\n' ? 1 : 0;
+        }
+        return firstLine + lines;
     }
 
     /** Describes the next character for an error message, or returns "the end". */
@@ -179,9 +192,9 @@ final class Cursor {
         }
         int from = position;
         while (!atEnd()) {
-            char c = text.charAt(position);
+            char c = text[position];
             if (c == '"') {
-                return text.substring(from, position++);
+                return between(from, position++);
             }
             if (c == '\\') {
                 return quotedWithEscapes(start, from);
@@ -192,7 +205,7 @@ final class Cursor {
     }
 
     private String quotedWithEscapes(int start, int from) throws HistoryFormatException {
-        var out = new StringBuilder(text.substring(from, position));
+        var out = new StringBuilder(between(from, position));
         while (!atEnd()) {
             char c = next();
             if (c == '"') {
@@ -244,22 +257,23 @@ final class Cursor {
         }
         int digitsFrom = position;
         long number = 0;
-        while (peek() >= '0' && peek() <= '9') {
-            number = number * 10 + (next() - '0');
+        for (char c = peek(); c >= '0' && c <= '9'; c = peek()) {
+            number = number * 10 + (c - '0');
+            position++;
         }
         int digitCount = position - digitsFrom;
         if (digitCount == 0) {
             throw errorAt(start, "a number was expected, not " + hereAt(start));
         }
         boolean whole = true;
-        while (!atEnd() && "0123456789.eE+-MN".indexOf(peek()) >= 0) {
+        while (continuesNumber(peek())) {
             whole = whole && peek() == 'N';
             position++;
         }
         if (whole && digitCount <= 18) {
             return Value.of(negative ? -number : number);
         }
-        String digits = text.substring(digitsFrom, digitsFrom + digitCount);
+        String digits = between(digitsFrom, digitsFrom + digitCount);
         if (whole) {
             try {
                 return Value.of(Long.parseLong((negative ? "-" : "") + digits));
@@ -267,6 +281,13 @@ final class Cursor {
                 return Value.of((negative ? "-" : "") + digits);
             }
         }
-        return Value.of(text.substring(start, position));
+        return Value.of(between(start, position));
+    }
+
+    private static boolean continuesNumber(char c) {
+        return switch (c) {
+            case '.', 'e', 'E', '+', '-', 'M', 'N' -> true;
+            default -> c >= '0' && c <= '9';
+        };
     }
 }

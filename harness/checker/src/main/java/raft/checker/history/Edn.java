@@ -12,7 +12,6 @@ import java.util.List;
  * Value.Seq}, and a map becomes a Seq of [key, value] pairs. Tags are dropped.
  */
 final class Edn {
-    private static final String DELIMITERS = " \t\r\n\f,;\"()[]{}";
 
     private Edn() {}
 
@@ -23,12 +22,27 @@ final class Edn {
                 while (!in.atEnd() && in.peek() != '\n' && in.peek() != '\r') {
                     in.next();
                 }
-            } else if (" \t\n\r\f,\ufeff".indexOf(c) >= 0) {
+            } else if (isSpace(c) || c == '\ufeff') {
                 in.next();
             } else if (c != '#' || !discarded(in)) {
                 return;
             }
         }
+    }
+
+    private static boolean isDigit(char c) {
+        return c >= '0' && c <= '9';
+    }
+
+    private static boolean isSpace(char c) {
+        return c == ' ' || c == ',' || c == '\n' || c == '\t' || c == '\r' || c == '\f';
+    }
+
+    private static boolean isDelimiter(char c) {
+        return switch (c) {
+            case ';', '"', '(', ')', '[', ']', '{', '}' -> true;
+            default -> isSpace(c);
+        };
     }
 
     /** Skips a value that is commented out with "#_". Returns false if no such value is next. */
@@ -53,6 +67,10 @@ final class Edn {
 
     static Value value(Cursor in) throws HistoryFormatException {
         skipSpace(in);
+        return valueHere(in);
+    }
+
+    private static Value valueHere(Cursor in) throws HistoryFormatException {
         char c = in.peek();
         return switch (c) {
             case '"' -> Value.of(in.quoted());
@@ -99,17 +117,20 @@ final class Edn {
                 return;
             }
             int at = in.position();
-            Value key = value(in);
+            Value key = valueHere(in);
             skipSpace(in);
             if (in.peek() == '}') {
                 throw in.errorAt(at, "this key has no value");
             }
             int from = in.position();
-            Value value = value(in);
+            char first = in.peek();
+            Value value = valueHere(in);
             entries.accept(
                     key,
                     value,
-                    value instanceof Value.Seq && in.between(from, from + 2).equals("#{"));
+                    first == '#'
+                            && value instanceof Value.Seq
+                            && in.between(from, from + 2).equals("#{"));
         }
     }
 
@@ -141,7 +162,7 @@ final class Edn {
                 in.leave();
                 return new Value.Seq(values);
             }
-            values.add(value(in));
+            values.add(valueHere(in));
         }
     }
 
@@ -164,15 +185,15 @@ final class Edn {
     private static Value atom(Cursor in) throws HistoryFormatException {
         int start = in.position();
         char c = in.peek();
-        boolean sign = c == '-' || c == '+';
-        if (sign) {
+        boolean number = isDigit(c);
+        if (c == '-' || c == '+') {
             in.next();
+            number = isDigit(in.peek());
+            in.moveTo(start);
         }
-        boolean number = in.peek() >= '0' && in.peek() <= '9';
-        in.moveTo(start);
         if (number) {
             Value value = in.number();
-            if (in.atEnd() || DELIMITERS.indexOf(in.peek()) >= 0) {
+            if (in.atEnd() || isDelimiter(in.peek())) {
                 return value;
             }
             // A ratio or a number in another base: keep it as text.
@@ -205,7 +226,7 @@ final class Edn {
 
     private static String word(Cursor in) {
         int start = in.position();
-        while (!in.atEnd() && DELIMITERS.indexOf(in.peek()) < 0) {
+        while (!in.atEnd() && !isDelimiter(in.peek())) {
             in.next();
         }
         return in.between(start, in.position());
