@@ -175,13 +175,7 @@ class Check {
 
     private Verdict unknown(String where) {
         return new Verdict.Unknown(
-                operationCount == 0 ? clientOperations() : operationCount,
-                "the "
-                        + (meter.what().isEmpty() ? "memory" : meter.what())
-                        + " budget ended after "
-                        + seconds()
-                        + " s "
-                        + where);
+                operationCount == 0 ? clientOperations() : operationCount, meter.ended(where));
     }
 
     private long clientOperations() {

@@ -2,6 +2,7 @@ package raft.checker;
 
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
+import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 
 import java.util.List;
@@ -19,6 +20,9 @@ import java.util.List;
  * and appends of a key into the history of a register. If these algorithms find no answer, {@link
  * DepthSearch} runs in a {@link Race} against either {@link RegisterSearch} or {@link
  * GeneralSearch}. The tests compare all these algorithms with each other and with brute force.
+ *
+ * <p>With a model of {@link Isolation}, the operations are transactions, and {@link
+ * raft.checker.txn.TransactionChecker} decides.
  */
 public final class Checker {
     private Checker() {}
@@ -39,6 +43,10 @@ public final class Checker {
     /** Checks a history and reports to {@code progress} from time to time, from any thread. */
     public static Verdict check(History history, Model model, Budget budget, Progress progress) {
         var meter = new Meter(budget, progress);
+        Isolation level = Isolation.of(model);
+        if (level != null) {
+            return new TransactionCheck(level, meter).run(history.events(), false).verdict();
+        }
         return new Check(history.events(), model, Check.Options.DEFAULT, meter).run();
     }
 
@@ -47,6 +55,9 @@ public final class Checker {
      * explanation without events. Use this to check many histories and explain few.
      */
     public static Verdict verdict(History history, Model model, Budget budget) {
+        if (Isolation.of(model) != null) {
+            return check(history, model, budget);
+        }
         var meter = new Meter(budget, Progress.NONE);
         return new Check(history.events(), model, Check.Options.DEFAULT, meter).withoutWhy().run();
     }
@@ -59,6 +70,10 @@ public final class Checker {
      */
     public static Linearization linearize(History history, Model model, Budget budget) {
         var meter = new Meter(budget, Progress.NONE);
+        Isolation level = Isolation.of(model);
+        if (level != null) {
+            return new TransactionCheck(level, meter).run(history.events(), true);
+        }
         Check.Traced traced =
                 new Check(history.events(), model, Check.Options.TRACED, meter).runTraced();
         List<HistoryEvent> order = traced.order();

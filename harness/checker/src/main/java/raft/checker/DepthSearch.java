@@ -3,6 +3,7 @@ package raft.checker;
 import raft.checker.Outcome.Fits;
 import raft.checker.Outcome.GaveUp;
 import raft.checker.Outcome.Impossible;
+import raft.checker.collect.IntList;
 import raft.checker.model.Model;
 import raft.checker.model.Operation;
 

@@ -25,7 +25,7 @@ public final class EventLine {
                         event.type().name().toLowerCase(Locale.ROOT),
                         Value.shortened(event.f()),
                         event.key() instanceof Value.Nil ? "" : "key " + Value.shown(event.key()),
-                        asksNothing ? "" : Value.shown(event.value()),
+                        asksNothing ? "" : event.shownValue(),
                         event.node() == null ? "" : "  at " + Value.shortened(event.node()))
                 .stripTrailing();
     }

@@ -3,6 +3,7 @@ package raft.checker;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Outcome.Impossible;
+import raft.checker.collect.IntList;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 import raft.checker.model.Model;
@@ -14,7 +15,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -1185,25 +1185,6 @@ final class Explainer {
     }
 
     private String apartBy(int from, int to) {
-        return apartBy(events.get(from), events.get(to));
-    }
-
-    /** Describes the time between two events. */
-    static String apartBy(HistoryEvent first, HistoryEvent second) {
-        long nanos = second.timeNanos() - first.timeNanos();
-        if (nanos == 0 || (!first.hasTime() && !second.hasTime())) {
-            long count = second.index() - first.index();
-            return count == 1 ? "one event" : count + " events";
-        }
-        if (nanos >= 1_000_000_000) {
-            return String.format(
-                    Locale.ROOT, nanos < 10_000_000_000L ? "%.1f s" : "%.0f s", nanos / 1e9);
-        }
-        if (nanos >= 1_000_000) {
-            return nanos / 1_000_000 + " ms";
-        }
-        return nanos >= 1_000
-                ? nanos / 1000 + " µs"
-                : String.format(Locale.ROOT, "%d ns", Math.max(0, nanos));
+        return events.get(from).apartFrom(events.get(to));
     }
 }

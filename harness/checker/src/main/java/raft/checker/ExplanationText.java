@@ -21,7 +21,13 @@ public final class ExplanationText {
 
     /** Returns lines without line breaks. They fit into 80 columns unless a value is long. */
     public static List<String> lines(Verdict.Explanation explanation) {
-        List<String> lines = new ArrayList<>(wrapped(explanation.summary(), COLUMNS));
+        List<String> lines = new ArrayList<>();
+        for (String part : explanation.summary().split("\n", -1)) {
+            lines.addAll(
+                    lines.isEmpty() || explanation.anomaly() == null
+                            ? wrapped(part, COLUMNS)
+                            : hanging("- ", part));
+        }
         List<HistoryEvent> events = explanation.events();
         if (!events.isEmpty()) {
             lines.add("");

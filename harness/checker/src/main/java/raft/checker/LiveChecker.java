@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
+import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Operation;
 
@@ -123,6 +124,11 @@ public final class LiveChecker {
     }
 
     LiveChecker(Model model, Meter meter, int width) {
+        if (Isolation.of(model) != null) {
+            throw new IllegalArgumentException(
+                    "transactions cannot be checked while they are recorded; use Checker.check"
+                            + " afterwards");
+        }
         this.model = model;
         this.meter = meter;
         this.width = width;
@@ -409,7 +415,7 @@ public final class LiveChecker {
                         change.event.value(),
                         change.event.process(),
                         change.event.index(),
-                        Explainer.apartBy(ended, begin.event),
+                        ended.apartFrom(begin.event),
                         seen),
                 List.of(change.event, ended, begin.event, end));
     }

@@ -3,6 +3,7 @@ package raft.checker;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Outcome.Fits;
+import raft.checker.collect.IntList;
 import raft.checker.history.Value;
 
 import java.util.Arrays;

@@ -2,6 +2,7 @@ package raft.checker;
 
 import java.io.Serial;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -149,6 +150,16 @@ final class Meter {
      */
     String what() {
         return what;
+    }
+
+    /** Returns a clause that says that the budget ended, and {@code where}. */
+    String ended(String where) {
+        return String.format(
+                Locale.ROOT,
+                "the %s budget ended after %.1f s %s",
+                what.isEmpty() ? "memory" : what,
+                seconds(),
+                where);
     }
 
     double seconds() {

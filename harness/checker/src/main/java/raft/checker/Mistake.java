@@ -306,6 +306,6 @@ final class Mistake {
     }
 
     private String apart(int from, int to) {
-        return Explainer.apartBy(end(from), call(to));
+        return end(from).apartFrom(call(to));
     }
 }

@@ -3,6 +3,7 @@ package raft.checker;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Outcome.Fits;
+import raft.checker.collect.IntList;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.Outcome.Fits;
 import raft.checker.Outcome.GaveUp;
 import raft.checker.Outcome.Impossible;
+import raft.checker.collect.IntList;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

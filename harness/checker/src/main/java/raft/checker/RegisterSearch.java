@@ -2,6 +2,9 @@ package raft.checker;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.collect.IntList;
+import raft.checker.collect.LongIntMap;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.Outcome.Fits;
 import raft.checker.Outcome.Impossible;
+import raft.checker.collect.IntList;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 import raft.checker.model.Model;

@@ -2,6 +2,7 @@ package raft.checker;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.collect.LongIntMap;
 import raft.checker.history.Value;
 import raft.checker.model.Model;
 import raft.checker.model.Operation;

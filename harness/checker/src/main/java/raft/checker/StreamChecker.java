@@ -6,6 +6,7 @@ import raft.checker.history.EventSink;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.Value;
+import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -30,6 +30,8 @@ import java.util.function.LongConsumer;
  * LiveChecker} runs a beam search and forgets the operations that it no longer needs. If the beam
  * was too narrow, another reading uses a wider one. A violation is explained from the events of the
  * affected {@link Part} (for example, one key), if they fit in memory.
+ *
+ * <p>Transactions need only the first reading.
  */
 public final class StreamChecker {
     private static final int NARROWEST = 64;
@@ -75,6 +77,7 @@ public final class StreamChecker {
     private final Meter.Gauge gauge;
     private final Set<Long> neverEnding = new HashSet<>();
     private @Nullable Model model;
+    private @Nullable TransactionCheck transactions;
     private long operationCount;
 
     private StreamChecker(Source source, Function<HistoryHeader, Model> models, Meter meter) {
@@ -124,17 +127,14 @@ public final class StreamChecker {
     private Verdict unknown(String where) {
         return new Verdict.Unknown(
                 operationCount,
-                String.format(
-                        Locale.ROOT,
-                        "the %s budget ended after %.1f s %s, with %d operations read",
-                        meter.what().isEmpty() ? "memory" : meter.what(),
-                        meter.seconds(),
-                        where,
-                        operationCount));
+                meter.ended(where) + ", with " + operationCount + " operations read");
     }
 
     private Verdict run() throws IOException {
         scan();
+        if (transactions != null) {
+            return transactions.finish(false).verdict();
+        }
         meter.begin(operationCount);
         Verdict verdict = unknown("before the search began");
         for (int width = NARROWEST; width <= WIDEST; width *= GROWTH) {
@@ -175,11 +175,16 @@ public final class StreamChecker {
                     @Override
                     public void header(HistoryHeader header) {
                         model = models.apply(header);
+                        Isolation level = Isolation.of(model);
+                        transactions = level == null ? null : new TransactionCheck(level, meter);
                     }
 
                     @Override
                     public void event(HistoryEvent event) {
                         gauge.check();
+                        if (transactions != null) {
+                            transactions.add(event);
+                        }
                         if (event.process() != HistoryEvent.NEMESIS) {
                             if (event.type() == HistoryEvent.Type.INVOKE) {
                                 gauge.at(++operationCount);

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.Outcome.Fits;
 import raft.checker.Outcome.Impossible;
+import raft.checker.collect.IntList;
 
 import java.util.Arrays;
 

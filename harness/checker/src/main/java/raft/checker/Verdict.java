@@ -3,6 +3,7 @@ package raft.checker;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
+import raft.checker.txn.Anomaly;
 
 import java.util.List;
 
@@ -10,10 +11,10 @@ import java.util.List;
 public sealed interface Verdict {
     long operationCount();
 
-    /** The history is linearizable. */
+    /** The history is linearizable, or its transactions keep their level of isolation. */
     record Valid(long operationCount) implements Verdict {}
 
-    /** The history is not linearizable. */
+    /** The history is not linearizable, or its transactions break their level of isolation. */
     record Violation(long operationCount, Explanation explanation) implements Verdict {}
 
     /**
@@ -35,13 +36,16 @@ public sealed interface Verdict {
      *     there was no such search
      * @param wrongAnswer the completion of the operation that the summary's first sentence is
      *     about; null if it is unknown. Later events may be needed to prove that it is wrong
+     * @param anomaly what transactions did wrong; null for other models. The summary then has one
+     *     more line for each step of its cycle
      */
     record Explanation(
             String summary,
             List<HistoryEvent> events,
             List<Involved> operations,
             @Nullable DeadEnd deadEnd,
-            @Nullable HistoryEvent wrongAnswer) {
+            @Nullable HistoryEvent wrongAnswer,
+            @Nullable Anomaly anomaly) {
         public Explanation {
             events = List.copyOf(events);
             operations = List.copyOf(operations);
@@ -59,10 +63,24 @@ public sealed interface Verdict {
             this(summary, events, operations, deadEnd, deadEnd == null ? null : deadEnd.at());
         }
 
+        public Explanation(
+                String summary,
+                List<HistoryEvent> events,
+                List<Involved> operations,
+                @Nullable DeadEnd deadEnd,
+                @Nullable HistoryEvent wrongAnswer) {
+            this(summary, events, operations, deadEnd, wrongAnswer, null);
+        }
+
         /** Returns this explanation with more sentences at the end of its summary. */
         public Explanation adding(String sentences) {
             return new Explanation(
-                    summary + " " + sentences, events, operations, deadEnd, wrongAnswer);
+                    summary + (anomaly == null ? " " : "\n") + sentences,
+                    events,
+                    operations,
+                    deadEnd,
+                    wrongAnswer,
+                    anomaly);
         }
     }
 

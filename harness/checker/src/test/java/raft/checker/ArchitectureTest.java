@@ -58,4 +58,15 @@ final class ArchitectureTest {
                 .haveNameMatching("java.util.(Splittable)?Random")
                 .check(CHECKER);
     }
+
+    @Test
+    void transactionsKnowNoSearchForLinearizability() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("raft.checker.txn", "raft.checker.collect")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("raft.checker")
+                .check(CHECKER);
+    }
 }

@@ -22,6 +22,11 @@ public record Guess(
         @Nullable String doubt,
         @Nullable String unclear,
         List<String> assumed) {
+    /** What any history with transactions of several steps suggests. */
+    static final Guess OF_TRANSACTIONS =
+            new Guess(
+                    "strict-serializable", null, List.of(TxnStep.FUNCTION), null, null, List.of());
+
     public Guess {
         functions = List.copyOf(functions);
         assumed = List.copyOf(assumed);

@@ -2,6 +2,8 @@ package raft.checker.history;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Locale;
+
 /**
  * One line of a history.
  *
@@ -88,7 +90,8 @@ public record HistoryEvent(
                 newIndex, newNanos, process, type, f, key, value, node, error, term, logIndex);
     }
 
-    HistoryEvent as(String newF, Value newKey, Value newValue) {
+    /** Returns this event as another operation. */
+    public HistoryEvent as(String newF, Value newKey, Value newValue) {
         return new HistoryEvent(
                 index, timeNanos, process, type, newF, newKey, newValue, node, error, term,
                 logIndex);
@@ -97,5 +100,29 @@ public record HistoryEvent(
     HistoryEvent as(Type newType) {
         return new HistoryEvent(
                 index, timeNanos, process, newType, f, key, value, node, error, term, logIndex);
+    }
+
+    /** Describes the time from this event to a later one, for example "12 ms". */
+    public String apartFrom(HistoryEvent later) {
+        long nanos = later.timeNanos() - timeNanos;
+        if (nanos == 0 || (!hasTime() && !later.hasTime())) {
+            long count = later.index() - index;
+            return count == 1 ? "one event" : count + " events";
+        }
+        if (nanos >= 1_000_000_000) {
+            return String.format(
+                    Locale.ROOT, nanos < 10_000_000_000L ? "%.1f s" : "%.0f s", nanos / 1e9);
+        }
+        if (nanos >= 1_000_000) {
+            return nanos / 1_000_000 + " ms";
+        }
+        return nanos >= 1_000
+                ? nanos / 1000 + " µs"
+                : String.format(Locale.ROOT, "%d ns", Math.max(0, nanos));
+    }
+
+    /** Returns the value to show to users. */
+    public String shownValue() {
+        return f.equals(TxnStep.FUNCTION) ? TxnStep.shown(value) : Value.shown(value);
     }
 }

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.Serial;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,12 +23,25 @@ import java.util.function.UnaryOperator;
  * the format does not order the operations by time, {@link #stream} sorts them in temporary files.
  */
 public final class HistoryFile implements Closeable {
+    /** How many events {@link #beginsWithTransactions} reads. */
+    private static final int BEGINNING_EVENTS = 200;
+
+    /** Ends a reading early. */
+    private static final class Seen extends RuntimeException {
+        @Serial private static final long serialVersionUID = 1L;
+
+        Seen() {
+            super("enough was read", null, false, false);
+        }
+    }
+
     private final Path path;
     private final HistoryFormat format;
     private final Reading reading;
     private final List<String> warnings = new ArrayList<>();
     private @Nullable Guess guess;
     private boolean keyed;
+    private boolean transactions;
     private @Nullable SortedRuns sorted;
 
     public HistoryFile(Path path, HistoryFormat format) {
@@ -80,6 +94,15 @@ public final class HistoryFile implements Closeable {
             HistoryReader.stream(path, sink, watch);
             return;
         }
+        if (beginsWithTransactions(watch)) {
+            // Later events cannot change the guess, so one pass is enough.
+            guess = Guess.OF_TRANSACTIONS;
+            sink.header(header(guess));
+            var remarks = new Remarks();
+            parse(watch, remarks, sink::event);
+            remarks.report(path.toString(), sink::warning);
+            return;
+        }
         boolean sorts = format == HistoryFormat.OPERATIONS_JSON;
         if (sorts && sorted == null) {
             sort(watch);
@@ -91,6 +114,42 @@ public final class HistoryFile implements Closeable {
         } else {
             UnaryOperator<HistoryEvent> finishing = finishing();
             parse(watch, new Remarks(), event -> sink.event(finishing.apply(event)));
+        }
+    }
+
+    /**
+     * Returns whether one of the first events is a transaction of several steps.
+     *
+     * @param watch as for {@link #read}
+     */
+    public boolean beginsWithTransactions(LongConsumer watch) throws IOException {
+        var first =
+                new EventSink() {
+                    private int count;
+                    private boolean found;
+
+                    @Override
+                    public void header(HistoryHeader header) {
+                        // Only the events count.
+                    }
+
+                    @Override
+                    public void event(HistoryEvent event) {
+                        found = SingleSteps.staysTransaction(event);
+                        if (found || ++count == BEGINNING_EVENTS) {
+                            throw new Seen();
+                        }
+                    }
+                };
+        try {
+            if (format == HistoryFormat.JSON_LINES) {
+                HistoryReader.stream(path, first, watch);
+            } else if (format.isJepsen()) {
+                parse(watch, new Remarks(), first::event);
+            }
+            return false;
+        } catch (Seen e) {
+            return first.found;
         }
     }
 
@@ -144,6 +203,7 @@ public final class HistoryFile implements Closeable {
         var remarks = new Remarks();
         parse(watch, remarks, events.andThen(survey::see));
         keyed = format.isJepsen() && survey.keyed();
+        transactions = survey.hasTransactions();
         warnings.clear();
         remarks.report(path.toString(), warnings::add);
         guess = remarks.added(survey.guess(format.isJepsen()));
@@ -191,10 +251,13 @@ public final class HistoryFile implements Closeable {
 
     /** Returns the last step for the events of Jepsen, which needs the result of the survey. */
     private UnaryOperator<HistoryEvent> finishing() {
+        if (transactions) {
+            return UnaryOperator.identity();
+        }
         var pairs = new KeyPairs();
         boolean nilIsUnknown = reading.assumes(Assumption.NIL_UNKNOWN);
         return read -> {
-            HistoryEvent event = keyed ? pairs.without(read) : read;
+            HistoryEvent event = keyed ? pairs.without(read) : SingleSteps.plain(read);
             return nilIsUnknown && event.isReadOfNil() ? event.as(HistoryEvent.Type.FAIL) : event;
         };
     }

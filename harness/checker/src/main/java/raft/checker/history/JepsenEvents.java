@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  * <ul>
  *   <li>A failed cas only did not happen. It says something about the value only if its error does.
  *   <li>A process with a name is a client if it invokes operations, unless it is the nemesis.
- *   <li>A transaction for Jepsen's checker Elle ({@code :f :txn :value [[:append k v]]}) with one
- *       micro-operation becomes an operation on a list or a register, with a key.
+ *   <li>An operation whose value lists steps such as {@code [:append k v]} is a transaction,
+ *       whatever its name.
  *   <li>A drain becomes dequeues; see {@link Drains}.
  * </ul>
  */
@@ -103,10 +103,12 @@ final class JepsenEvents {
         Value value = raw.value() == null ? Value.NIL : raw.value();
         boolean client = process != HistoryEvent.NEMESIS;
         boolean message = client && raw.type() == Type.INFO && !openValues.containsKey(process);
+        Value asked = value;
         if (client && raw.type() == Type.INVOKE) {
             openValues.put(process, value);
         } else if (client) {
-            value = completed(in, at, raw, openValues.remove(process));
+            asked = openValues.remove(process);
+            value = completed(in, at, raw, asked);
         }
         var event =
                 new HistoryEvent(
@@ -114,7 +116,9 @@ final class JepsenEvents {
                         clock.time(in, at, client, raw.timeNanos()),
                         process,
                         client ? raw.type() : Type.INFO,
-                        raw.f(),
+                        client && !reading.ownModel() && hasSteps(raw, asked)
+                                ? TxnStep.FUNCTION
+                                : raw.f(),
                         raw.key(),
                         value,
                         null,
@@ -130,7 +134,7 @@ final class JepsenEvents {
         if (client && raw.f().equals("drain") && !reading.ownModel()) {
             drains.drain(in, at, event, raw.unordered());
         } else {
-            drains.other(client && raw.f().equals("txn") ? single(in, at, event) : event);
+            drains.other(event);
         }
         return event;
     }
@@ -204,6 +208,20 @@ final class JepsenEvents {
         return ErrorWords.of(error) == ErrorWords.MISMATCH ? ErrorWords.refusal(error) : error;
     }
 
+    /** Some tests name a transaction "read" or "write", after what its steps do. */
+    private static boolean hasSteps(Raw raw, @Nullable Value asked) {
+        if (raw.f().equals(TxnStep.FUNCTION)
+                || !isTransaction(asked)
+                || !(raw.key() instanceof Value.Nil)) {
+            return false;
+        }
+        return Json.elements(asked).stream()
+                .allMatch(
+                        step ->
+                                Json.elements(step).size() == 3
+                                        && !TxnStep.function(step).isEmpty());
+    }
+
     /** Returns whether a value is a list of micro-operations such as [:append 1 2]. */
     static boolean isTransaction(@Nullable Value value) {
         return value instanceof Value.Seq(List<Value> all)
@@ -211,27 +229,6 @@ final class JepsenEvents {
                 && all.getFirst() instanceof Value.Seq(List<Value> one)
                 && one.size() >= 2
                 && one.getFirst() instanceof Value.Text;
-    }
-
-    /** Turns a transaction of one micro-operation into an operation on a list or a register. */
-    private static HistoryEvent single(Cursor in, int at, HistoryEvent event)
-            throws HistoryFormatException {
-        List<Value> all = isTransaction(event.value()) ? Json.elements(event.value()) : List.of();
-        List<Value> one = all.size() == 1 ? Json.elements(all.getFirst()) : List.of(Value.NIL);
-        String f =
-                switch (one.getFirst() instanceof Value.Text(String kind) ? kind : "") {
-                    case "r", "read" -> "read";
-                    case "w", "write" -> "write";
-                    case "append" -> "append";
-                    default ->
-                            throw in.errorAt(
-                                    at,
-                                    "this transaction is not a single append, read or write; record"
-                                            + " with ':max-txn-length 1', or check transactions"
-                                            + " with Elle");
-                };
-        boolean asks = f.equals("read") && event.type() != Type.OK;
-        return event.as(f, one.get(1), asks || one.size() < 3 ? Value.NIL : one.get(2));
     }
 
     /**

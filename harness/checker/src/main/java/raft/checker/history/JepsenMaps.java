@@ -130,12 +130,17 @@ final class JepsenMaps {
         if (type == null) {
             throw in.errorAt(at, quoted("type") + " must be invoke, ok, fail or info");
         }
-        // Elle needs no function, so its examples have none.
+        // Elle needs no function and no process, so some of its examples have none.
         boolean nameless = fields.f == null || fields.f instanceof Value.Nil;
         String f =
                 nameless && JepsenEvents.isTransaction(fields.value)
-                        ? "txn"
+                        ? TxnStep.FUNCTION
                         : name(at, "f", fields.f);
+        if (fields.process == null
+                && JepsenEvents.isTransaction(fields.value)
+                && fields.unknown.isEmpty()) {
+            fields.process = Value.of(0);
+        }
         if (fields.process == null) {
             throw in.errorAt(at, "this operation has no " + quoted("process"));
         }

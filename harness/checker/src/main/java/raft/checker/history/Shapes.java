@@ -118,6 +118,9 @@ final class Shapes {
 
     private String model() {
         boolean lists = read.contains(Shape.COLLECTION);
+        if (any(TxnStep.FUNCTION)) {
+            return Guess.OF_TRANSACTIONS.model();
+        }
         if (any("get", "put", "delete")) {
             return "key-value";
         }
@@ -174,7 +177,7 @@ final class Shapes {
         return null;
     }
 
-    private boolean any(String... names) {
+    boolean any(String... names) {
         return Stream.of(names).anyMatch(functions::contains);
     }
 }

@@ -14,10 +14,11 @@ final class Survey {
     private boolean shown;
 
     /** Takes the next event, as it is in the file. */
-    void see(HistoryEvent event) {
-        if (event.process() == HistoryEvent.NEMESIS) {
+    void see(HistoryEvent read) {
+        if (read.process() == HistoryEvent.NEMESIS) {
             return;
         }
+        HistoryEvent event = SingleSteps.plain(read);
         plain.see(event);
         if (allPairs) {
             apart.see(pairs.without(event));
@@ -58,7 +59,7 @@ final class Survey {
      * the first form, or have the value [key nil].
      */
     boolean keyed() {
-        return allPairs && shown;
+        return allPairs && shown && !hasTransactions();
     }
 
     /**
@@ -66,5 +67,10 @@ final class Survey {
      */
     Guess guess(boolean jepsen) {
         return (jepsen && keyed() ? apart : plain).guess(jepsen);
+    }
+
+    /** Returns whether a transaction has several steps. */
+    boolean hasTransactions() {
+        return plain.any(TxnStep.FUNCTION);
     }
 }

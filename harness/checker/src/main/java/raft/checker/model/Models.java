@@ -2,6 +2,8 @@ package raft.checker.model;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.OtherTransactions;
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.checker.model.Operation.Outcome;
 
@@ -14,8 +16,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The specifications that come with the lab. All but {@link #ECHO} check each key on its own. The
- * comments below list the operations of each model as "name argument → result".
+ * The specifications that come with the lab. All but {@link #ECHO} and those of {@link Isolation}
+ * check each key on its own. The comments below list the operations of each model as "name argument
+ * → result".
  *
  * <p>An operation that a model does not know would look like a violation. The checker therefore
  * refuses such operations first, with {@link #knows}.
@@ -150,6 +153,10 @@ public final class Models {
         add(VERSIONED_KEY_VALUE, "get", "cas");
         add(ECHO, "echo");
         add(STORE, StoreModel.FUNCTIONS);
+        for (Isolation level : Isolation.values()) {
+            add(level.model(), TxnStep.FUNCTION, "append", "read");
+        }
+        NAMED.put("txn-list-append", Isolation.STRICT_SERIALIZABLE.model());
         NAMED.put("etcd-register", CAS_REGISTER);
         NAMED.put("kv", KEY_VALUE);
         NAMED.put("kv-reg", KEY_VALUE);
@@ -175,6 +182,10 @@ public final class Models {
      */
     public static Model named(String name) {
         Model model = NAMED.get(name);
+        OtherTransactions refused = OtherTransactions.named(name);
+        if (refused != null) {
+            throw new IllegalArgumentException(refused.refusal());
+        }
         if (model == null) {
             throw new IllegalArgumentException(
                     "there is no model \""
@@ -275,12 +286,16 @@ public final class Models {
 
     /**
      * Returns the model to check a history with. For {@link #STORE} that is {@link #CAS_REGISTER}
-     * if the history uses only registers, because the checker has a faster algorithm for them.
-     * Otherwise it is {@code model} itself.
+     * if the history uses only registers, because the checker has a faster algorithm for them. For
+     * {@link #LIST_APPEND} and transactions, it is strict serializability. Otherwise it is {@code
+     * model} itself.
      *
      * @param functions the functions that occur in the history
      */
     public static Model narrowest(Model model, Set<String> functions) {
+        if (model.equals(LIST_APPEND) && functions.contains(TxnStep.FUNCTION)) {
+            return Isolation.STRICT_SERIALIZABLE.model();
+        }
         return model.equals(STORE) && knowsAll(CAS_REGISTER, functions) ? CAS_REGISTER : model;
     }
 

@@ -1,20 +1,20 @@
-package raft.checker;
+package raft.checker.collect;
 
 import java.util.Arrays;
 
 /** Maps longs to ints ≥ 0, with open addressing. {@link #NONE} means that a key is absent. */
-final class LongIntMap {
-    static final int NONE = -1;
+public final class LongIntMap {
+    public static final int NONE = -1;
 
     private long[] keys = new long[64];
     private int[] values = new int[64];
     private int count;
 
-    LongIntMap() {
+    public LongIntMap() {
         Arrays.fill(values, NONE);
     }
 
-    int lookup(long key) {
+    public int lookup(long key) {
         int mask = keys.length - 1;
         int at = slot(key, mask);
         while (values[at] != NONE) {
@@ -26,7 +26,7 @@ final class LongIntMap {
         return NONE;
     }
 
-    void put(long key, int value) {
+    public void put(long key, int value) {
         if (count * 2 >= keys.length) {
             grow();
         }
@@ -37,7 +37,7 @@ final class LongIntMap {
      * Removes a key and returns its value, or {@link #NONE}. Moves later entries, so that lookups
      * still find them.
      */
-    int remove(long key) {
+    public int remove(long key) {
         int mask = keys.length - 1;
         int at = slot(key, mask);
         while (values[at] != NONE && keys[at] != key) {
@@ -58,7 +58,7 @@ final class LongIntMap {
         return removed;
     }
 
-    void clear() {
+    public void clear() {
         if (keys.length > 1 << 12) {
             keys = new long[64];
             values = new int[64];
@@ -67,7 +67,7 @@ final class LongIntMap {
         count = 0;
     }
 
-    long sizeBytes() {
+    public long sizeBytes() {
         return keys.length * 12L;
     }
 

@@ -1,0 +1,171 @@
+package raft.checker.txn;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.history.HistoryEvent;
+import raft.checker.history.TxnStep;
+import raft.checker.history.Value;
+import raft.checker.model.Isolation;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Takes the events of a history in order, and then looks for an anomaly. It needs each event only
+ * once, and keeps none.
+ */
+public final class TransactionChecker {
+
+    /** Memory for {@link Versions} and {@link ReadChecks}. */
+    private static final int BYTES_PER_STEP = 16;
+
+    private static final int OPEN_BYTES = 1000;
+
+    private record Open(HistoryEvent invocation, List<TxnStep> steps, int endedBefore) {}
+
+    private final Isolation level;
+    private final Limits limits;
+    private final Transactions txns;
+    private final Map<Long, Open> open = new LinkedHashMap<>();
+
+    public TransactionChecker(Isolation level, Limits limits) {
+        this.level = level;
+        this.limits = limits;
+        txns = new Transactions(level);
+    }
+
+    /**
+     * Takes the next event. Events of faults are ignored.
+     *
+     * @throws IllegalArgumentException if the event does not belong to a well-formed history of
+     *     transactions on lists
+     */
+    public void add(HistoryEvent event) {
+        if (event.process() == HistoryEvent.NEMESIS) {
+            return;
+        }
+        limits.step();
+        at(
+                event,
+                () -> {
+                    if (event.type() == HistoryEvent.Type.INVOKE) {
+                        begin(event);
+                    } else {
+                        end(event);
+                    }
+                });
+        limits.holds(txns.sizeBytes() + (long) OPEN_BYTES * open.size());
+    }
+
+    private static void at(HistoryEvent event, Runnable action) {
+        try {
+            action.run();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("event " + event.index() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void begin(HistoryEvent event) {
+        if (open.put(event.process(), new Open(event, steps(event), txns.count())) != null) {
+            throw new IllegalArgumentException(
+                    "process "
+                            + event.process()
+                            + " starts an operation before its previous one has ended");
+        }
+    }
+
+    private void end(HistoryEvent event) {
+        Open begun = open.remove(event.process());
+        if (begun == null) {
+            throw new IllegalArgumentException(
+                    "process " + event.process() + " ends an operation that it did not invoke");
+        }
+        List<TxnStep> steps = begun.steps;
+        boolean plainAppend =
+                event.f().equals("append")
+                        || (event.value() instanceof Value.Nil
+                                && steps.stream().noneMatch(TxnStep::isRead));
+        if (event.type() == HistoryEvent.Type.OK && !plainAppend) {
+            steps = steps(event);
+            if (!TxnStep.answers(begun.steps, steps)) {
+                throw new IllegalArgumentException(
+                        "the transaction was invoked as \"%s\" but completes as \"%s\"; record the same steps in both events"
+                                .formatted(begun.invocation.shownValue(), event.shownValue()));
+            }
+        }
+        txns.add(begun.invocation, event, begun.endedBefore, steps);
+    }
+
+    private static List<TxnStep> steps(HistoryEvent event) {
+        return TxnStep.of(event.f(), event.key(), event.value());
+    }
+
+    /** Returns how many transactions have begun. */
+    public long count() {
+        return (long) txns.count() + open.size();
+    }
+
+    /**
+     * What a check found.
+     *
+     * @param anomaly null if the history is valid
+     * @param order if it was asked for and the level is serializable or stronger: the committed
+     *     transactions in an order that explains all reads
+     */
+    public record Result(@Nullable Anomaly anomaly, List<Anomaly.Party> order) {}
+
+    /**
+     * Ends the history and checks it. A transaction without a completion may have committed.
+     *
+     * @throws IllegalArgumentException as {@link #add} does
+     */
+    public Result finish(boolean withOrder) {
+        for (Open begun : open.values()) {
+            at(
+                    begun.invocation,
+                    () ->
+                            txns.add(
+                                    begun.invocation,
+                                    begun.invocation,
+                                    begun.endedBefore,
+                                    begun.steps));
+        }
+        open.clear();
+        long bytes = txns.sizeBytes() + (long) BYTES_PER_STEP * txns.stepCount();
+        limits.holds(bytes);
+        var versions = new Versions(txns, limits);
+        Anomaly direct = new ReadChecks(txns, versions, level, limits).first();
+        if (direct != null) {
+            return new Result(direct, List.of());
+        }
+        bytes += Graph.sizeBytes(txns);
+        limits.holds(bytes);
+        var graph = new Graph(txns, versions, level, Set.of(), limits);
+        var all = new Components(graph, CycleKind.ANY, null, limits);
+        List<CycleSearch.Hop> cycle = CycleSearch.worst(graph, all, level, limits);
+        boolean assumes = cycle.isEmpty() && level == Isolation.SNAPSHOT_ISOLATION;
+        if (assumes) {
+            cycle = new UnseenAppends(txns, versions, all, limits, bytes).cycle();
+        }
+        if (!cycle.isEmpty()) {
+            return new Result(
+                    new Sentences(txns, versions).cycle(Proof.of(txns, versions, cycle, assumes)),
+                    List.of());
+        }
+        if (!withOrder || !level.isAtLeast(Isolation.SERIALIZABLE)) {
+            return new Result(null, List.of());
+        }
+        return new Result(
+                null,
+                IntStream.range(0, txns.count())
+                        .filter(versions::committed)
+                        .boxed()
+                        .sorted(Comparator.comparingInt(all::rank))
+                        .map(txns::party)
+                        .toList());
+    }
+}

@@ -1,0 +1,107 @@
+package raft.checker.txn;
+
+import raft.checker.history.History;
+import raft.checker.history.HistoryEvent;
+import raft.checker.history.TxnStep;
+import raft.checker.history.Value;
+import raft.checker.model.Isolation;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Decides a small history by trying every order of its commits. It shares no reasoning with the
+ * checker.
+ */
+final class EveryOrder {
+
+    /** A transaction with an unknown outcome never ends, and its reads do not count. */
+    private record Txn(long begin, long end, boolean ok, List<TxnStep> steps) {}
+
+    private final Isolation level;
+
+    private EveryOrder(Isolation level) {
+        this.level = level;
+    }
+
+    /** Does not support read committed. */
+    static boolean isValid(History history, Isolation level) {
+        Map<Long, Txn> txns = new HashMap<>();
+        for (HistoryEvent event : history.events()) {
+            List<TxnStep> steps = TxnStep.of(event.value());
+            switch (event.type()) {
+                case INVOKE ->
+                        txns.put(
+                                event.process(),
+                                new Txn(event.index(), Long.MAX_VALUE, false, steps));
+                case OK ->
+                        txns.put(
+                                event.process(),
+                                new Txn(
+                                        txns.get(event.process()).begin,
+                                        event.index(),
+                                        true,
+                                        steps));
+                case FAIL -> txns.remove(event.process());
+                case INFO -> {}
+            }
+        }
+        return new EveryOrder(level).continues(List.copyOf(txns.values()), List.of(Map.of()));
+    }
+
+    private boolean continues(List<Txn> left, List<Map<Value, List<Value>>> states) {
+        if (left.stream().noneMatch(Txn::ok)) {
+            return true;
+        }
+        for (Txn next : left) {
+            boolean tooEarly =
+                    level == Isolation.STRICT_SERIALIZABLE
+                            && left.stream().anyMatch(other -> other.end < next.begin);
+            var snapshots =
+                    level == Isolation.SNAPSHOT_ISOLATION ? states : List.of(states.getLast());
+            if (tooEarly
+                    || snapshots.stream()
+                            .noneMatch(snapshot -> fits(next, snapshot, states.getLast()))) {
+                continue;
+            }
+            Map<Value, List<Value>> after = new HashMap<>(states.getLast());
+            next.steps.forEach(step -> apply(step, after));
+            if (continues(
+                    left.stream().filter(other -> !other.equals(next)).toList(),
+                    Stream.concat(states.stream(), Stream.of(after)).toList())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean fits(
+            Txn txn, Map<Value, List<Value>> snapshot, Map<Value, List<Value>> latest) {
+        Map<Value, List<Value>> seen = new HashMap<>(snapshot);
+        for (TxnStep step : txn.steps) {
+            boolean fits =
+                    step.isRead()
+                            ? !txn.ok
+                                    || step.elements()
+                                            .equals(seen.getOrDefault(step.key(), List.of()))
+                            : Objects.equals(snapshot.get(step.key()), latest.get(step.key()));
+            if (!fits) {
+                return false;
+            }
+            apply(step, seen);
+        }
+        return true;
+    }
+
+    private static void apply(TxnStep step, Map<Value, List<Value>> state) {
+        if (!step.isRead()) {
+            List<Value> longer = new ArrayList<>(state.getOrDefault(step.key(), List.of()));
+            longer.add(step.value());
+            state.put(step.key(), longer);
+        }
+    }
+}

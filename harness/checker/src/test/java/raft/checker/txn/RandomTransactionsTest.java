@@ -1,0 +1,165 @@
+package raft.checker.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import raft.checker.Budget;
+import raft.checker.Checker;
+import raft.checker.Verdict;
+import raft.checker.history.History;
+import raft.checker.history.HistoryEvent;
+import raft.checker.model.Isolation;
+import raft.checker.model.Model;
+import raft.checker.model.Operation;
+import raft.checker.txn.ListStore.Design;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Checks histories of correct and wrong stores, and compares the verdicts with brute force. */
+class RandomTransactionsTest {
+
+    private static final int HISTORIES = 100_000;
+
+    private static @Nullable Anomaly anomaly(History history, Isolation level) {
+        Verdict verdict = Checker.check(history, level.model(), Budget.DEFAULT);
+        assertThat(verdict).isNotInstanceOf(Verdict.Unknown.class);
+        return verdict instanceof Verdict.Violation violation
+                ? violation.explanation().anomaly()
+                : null;
+    }
+
+    private static History small(int seed) {
+        Design[] designs = Design.values();
+        return ListStore.history(
+                designs[seed % designs.length], seed, 2 + seed / designs.length % 6);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STRICT_SERIALIZABLE", "SERIALIZABLE", "SNAPSHOT_ISOLATION"})
+    void everyVerdictIsThatOfBruteForce(Isolation level) {
+        int violations = 0;
+        for (int seed = 0; seed < HISTORIES; seed++) {
+            History history = small(seed);
+            Anomaly found = anomaly(history, level);
+            assertThat(found == null)
+                    .as("seed %d: %s", seed, found)
+                    .isEqualTo(EveryOrder.isValid(history, level));
+            violations += found == null ? 0 : 1;
+        }
+        assertThat(violations).isBetween(HISTORIES / 10, HISTORIES / 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ATOMIC, STRICT_SERIALIZABLE",
+        "OLD_READS, SERIALIZABLE",
+        "SNAPSHOTS, SNAPSHOT_ISOLATION",
+        "LATEST_COMMIT, READ_COMMITTED"
+    })
+    void correctStoreIsAccusedOnlyAtStrongerLevels(Design design, Isolation kept) {
+        Set<Isolation> accused = EnumSet.noneOf(Isolation.class);
+        for (int seed = 0; seed < 3_000; seed++) {
+            History history =
+                    ListStore.history(design, seed, seed % 100 == 0 ? 500 : 3 + seed % 40);
+            for (Isolation level : Isolation.values()) {
+                Anomaly found = anomaly(history, level);
+                if (found != null) {
+                    accused.add(level);
+                    assertThat(kept.isAtLeast(level)).as("seed %d: %s", seed, found).isFalse();
+                }
+            }
+        }
+        assertThat(accused)
+                .containsExactlyElementsOf(
+                        Stream.of(Isolation.values())
+                                .filter(level -> !kept.isAtLeast(level))
+                                .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "G0, NO_ISOLATION, READ_COMMITTED",
+        "G1a, COMMITS_DESPITE_FAILURE, READ_COMMITTED",
+        "G1b, NO_ISOLATION, READ_COMMITTED",
+        "G1c, NO_ISOLATION, READ_COMMITTED",
+        "G-single, LATEST_COMMIT, SNAPSHOT_ISOLATION",
+        "G-nonadjacent, DELAYED_REPLICAS, SNAPSHOT_ISOLATION",
+        "G2-item, SNAPSHOTS, SERIALIZABLE",
+        "G0-realtime, ACKNOWLEDGES_EARLY, STRICT_SERIALIZABLE",
+        "G1c-realtime, ACKNOWLEDGES_EARLY, STRICT_SERIALIZABLE",
+        "G-single-realtime, OLD_READS, STRICT_SERIALIZABLE",
+        "G-nonadjacent-realtime, SNAPSHOTS, STRICT_SERIALIZABLE",
+        "G2-item-realtime, SNAPSHOTS, STRICT_SERIALIZABLE",
+        "lost-append, DROPS_AN_APPEND, READ_COMMITTED",
+        "lost-append-realtime, DROPS_AN_APPEND, STRICT_SERIALIZABLE",
+        "duplicate-append, REPEATS_AN_APPEND, READ_COMMITTED",
+        "incompatible-order, FORGETS_COMMITS, READ_COMMITTED",
+        "incompatible-order, REVERSES_APPENDS, READ_COMMITTED",
+        "internal, LATEST_COMMIT, SNAPSHOT_ISOLATION",
+        "future-read, APPENDS_FIRST, READ_COMMITTED",
+        "lost-update, LATEST_COMMIT, SNAPSHOT_ISOLATION",
+        "unknown-element, INVENTS_ELEMENTS, READ_COMMITTED"
+    })
+    void storeCommitsItsAnomaly(String name, Design design, Isolation level) {
+        Anomaly found =
+                IntStream.range(0, 200_000)
+                        .mapToObj(
+                                seed ->
+                                        anomaly(
+                                                ListStore.history(design, seed, 4 + seed % 8),
+                                                level))
+                        .filter(one -> one != null && one.name().equals(name))
+                        .findFirst()
+                        .orElseThrow();
+
+        List<String> shown = found.transactions().stream().map(Anomaly.Party::name).toList();
+        for (int i = 0; i < found.cycle().size(); i++) {
+            assertThat(found.cycle().get(i).to())
+                    .isIn(shown)
+                    .isEqualTo(found.cycle().get((i + 1) % found.cycle().size()).from());
+        }
+    }
+
+    @Test
+    void orderOfAValidHistoryExplainsEveryRead() {
+        Model model = Isolation.SERIALIZABLE.model();
+        for (int seed = 0; seed < 500; seed++) {
+            History history = ListStore.history(Design.OLD_READS, seed, 30);
+            List<HistoryEvent> order = Checker.linearize(history, model, Budget.DEFAULT).order();
+            assertThat(order)
+                    .containsAll(
+                            history.events().stream()
+                                    .filter(event -> event.type() == HistoryEvent.Type.OK)
+                                    .toList());
+            Object state = model.initial();
+            for (HistoryEvent txn : order) {
+                var outcome =
+                        txn.type() == HistoryEvent.Type.OK
+                                ? Operation.Outcome.OK
+                                : Operation.Outcome.UNKNOWN;
+                List<?> next =
+                        model.step()
+                                .apply(
+                                        state,
+                                        new Operation(
+                                                0,
+                                                txn.f(),
+                                                txn.key(),
+                                                txn.value(),
+                                                txn.value(),
+                                                outcome));
+                assertThat(next).as("seed %d, event %d", seed, txn.index()).hasSize(1);
+                state = next.getFirst();
+            }
+        }
+    }
+}
