@@ -12,6 +12,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Value;
+import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 
@@ -34,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 
 /**
  * Records operations that run at the same time, and checks that they are linearizable: each must
@@ -195,15 +197,37 @@ public final class HistoryRecorder {
      */
     public <T extends @Nullable Object, E extends Exception> T call(
             String f, @Nullable Object argument, Operation<T, E> operation) throws E {
-        Client client = log.byThread.computeIfAbsent(Thread.currentThread(), thread -> log.add());
         Value sent = value(argument);
-        Call call = client.begin(f, key, sent);
+        return record(
+                f,
+                key,
+                sent,
+                operation,
+                answer -> {
+                    boolean refused = f.equals("cas") && Boolean.FALSE.equals(answer);
+                    return new Ending(
+                            refused ? Type.FAIL : Type.OK,
+                            f.equals("cas") || answer == null ? sent : value(answer));
+                });
+    }
+
+    /** What an answer means for the history. */
+    record Ending(Type type, Value value) {}
+
+    <T extends @Nullable Object, E extends Exception> T record(
+            String f,
+            Value ofKey,
+            Value sent,
+            Operation<T, E> operation,
+            Function<T, Ending> meaning)
+            throws E {
+        Client client = log.byThread.computeIfAbsent(Thread.currentThread(), thread -> log.add());
+        Call call = client.begin(f, ofKey, sent);
         boolean answered = false;
         try {
             T answer = operation.run();
-            boolean refused = f.equals("cas") && Boolean.FALSE.equals(answer);
-            Value received = f.equals("cas") || answer == null ? sent : value(answer);
-            client.end(call, refused ? Type.FAIL : Type.OK, received);
+            Ending ending = meaning.apply(answer);
+            client.end(call, ending.type, ending.value);
             answered = true;
             return answer;
         } finally {
@@ -225,6 +249,17 @@ public final class HistoryRecorder {
                     command.run();
                     return sent;
                 });
+    }
+
+    /**
+     * Returns an empty transaction on lists. It changes the default model to strict
+     * serializability.
+     */
+    public RecordedTransaction transaction() {
+        if (log.model.equals(Models.CAS_REGISTER)) {
+            log.model = Isolation.STRICT_SERIALIZABLE.model();
+        }
+        return new RecordedTransaction(this);
     }
 
     /**
@@ -307,17 +342,22 @@ public final class HistoryRecorder {
         if (history.events().isEmpty()) {
             throw new AssertionError("The test recorded no operation, so nothing was checked.");
         }
+        String promise = Isolation.promiseOf(log.model.name());
         switch (Checker.check(history, log.model, Budget.DEFAULT)) {
             case Verdict.Valid valid -> {}
             case Verdict.Violation violation ->
                     throw failure(
-                            "The operations are not linearizable.\n"
+                            "The operations are not "
+                                    + promise
+                                    + ".\n"
                                     + String.join(
                                             "\n", ExplanationText.lines(violation.explanation())),
                             history);
             case Verdict.Unknown unknown ->
                     throw failure(
-                            "The checker could not decide whether the operations are linearizable: "
+                            "The checker could not decide whether the operations are "
+                                    + promise
+                                    + ": "
                                     + unknown.reason(),
                             history);
         }
@@ -333,7 +373,7 @@ public final class HistoryRecorder {
         }
     }
 
-    private static Value value(@Nullable Object object) {
+    static Value value(@Nullable Object object) {
         return switch (object) {
             case null -> Value.NIL;
             case Value value -> value;

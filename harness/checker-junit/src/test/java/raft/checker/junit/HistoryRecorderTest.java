@@ -13,10 +13,12 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.Value;
+import raft.checker.model.Isolation;
 import raft.checker.model.Models;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -157,5 +159,43 @@ class HistoryRecorderTest {
         history.call("get", () -> 1);
 
         assertThatThrownBy(history::check).hasMessageContaining("get");
+    }
+
+    @Test
+    void transactionsUnderOneLockAreStrictlySerializable(HistoryRecorder history) throws Exception {
+        List<Integer> list = new ArrayList<>();
+        history.inThreads(
+                4,
+                number -> {
+                    for (int i = 0; i < 100; i++) {
+                        int element = 100 * number + i;
+                        boolean committed =
+                                history.transaction()
+                                        .append("x", element)
+                                        .read("x")
+                                        .run(
+                                                () -> {
+                                                    synchronized (list) {
+                                                        return element % 7 != 0 && list.add(element)
+                                                                ? Optional.of(
+                                                                        List.of(List.copyOf(list)))
+                                                                : Optional.empty();
+                                                    }
+                                                });
+                        assertThat(committed).isEqualTo(element % 7 != 0);
+                    }
+                });
+    }
+
+    @Test
+    void missedAppendBreaksOnlyStrictSerializability() {
+        var history = new HistoryRecorder();
+        history.transaction().append("x", 1).run(() -> Optional.of(List.of()));
+        history.transaction().read("x").run(() -> Optional.of(List.of(List.of())));
+
+        assertThatThrownBy(history::check)
+                .hasMessageContaining("not strictly serializable")
+                .hasMessageContaining("Stale read");
+        history.model(Isolation.SERIALIZABLE.model()).check();
     }
 }
