@@ -5,13 +5,14 @@
     def read(node, key): ...             # returns the value, or None if the key has none
     def write(node, key, value): ...
     def cas(node, key, old, new): ...    # optional; returns whether the key had the value `old`
+    def txn(node, steps): ...            # optional; steps are ("r", key, None) or ("append", key, element); returns one list per read
     def status(node): ...                # optional; returns {"role": "leader", ...}
     def members(node): ...               # optional, with add_member(node, other) and remove_member(node, other)
     def transfer_leader(node, other): ...  # optional
 
     raftlab.serve()
 
-Keys and values are strings. Raise NotLeader only if the node has said that it did nothing.
+Keys and values are strings. Raise NotLeader or Aborted only if the node has said that it did nothing.
 """
 from __future__ import annotations
 
@@ -31,13 +32,17 @@ if TYPE_CHECKING:
 _answers = os.fdopen(os.dup(1), "w")
 os.dup2(2, 1)
 
-_NOT_SUPPORTED, _DID_NOT_HAPPEN, _MAY_HAVE_HAPPENED, _OTHER_VALUE = 10, 11, 13, 22
+_NOT_SUPPORTED, _DID_NOT_HAPPEN, _MAY_HAVE_HAPPENED, _OTHER_VALUE, _ABORTED = 10, 11, 13, 22, 30
 _TIMEOUT_SECONDS = 2.0
 _ADMIN = ("members", "add_member", "remove_member", "transfer_leader")
 
 
 class NotLeader(Exception):
     """The node has refused the request, and will never carry it out."""
+
+
+class Aborted(Exception):
+    """The store has rolled the transaction back, for example after a conflict."""
 
 
 class NotSupported(Exception):
@@ -167,8 +172,20 @@ def _error(code: int, text: str) -> dict[str, Any]:
     return {"type": "error", "code": code, "text": text}
 
 
+def _transact(function: Callable[..., Any], node: Node, steps: list[list[Any]]) -> dict[str, Any]:
+    lists = list(function(node, [(kind, _text(key), None if kind == "r" else _text(value)) for kind, key, value in steps]) or ())
+    reads = [step for step in steps if step[0] == "r"]
+    if len(lists) != len(reads) or not all(found is None or isinstance(found, (list, tuple)) for found in lists):
+        sys.exit(f"txn returned {lists!r} for {len(reads)} reads; it must return one list for each read, in their order")
+    for step, found in zip(reads, lists):
+        step[2] = [_value(element) for element in found or ()]
+    return {"type": "txn_ok", "txn": steps}
+
+
 def _carry_out(function: Callable[..., Any], node: Node, request: dict[str, Any]) -> dict[str, Any]:
     kind = request["type"]
+    if kind == "txn":
+        return _transact(function, node, request["txn"])
     if kind in _ADMIN and "node" in request:
         function(node, Node({"node_id": request["node"], "node_ids": node.names, "address": request["address"]}))
         return {"type": kind + "_ok"}
@@ -204,8 +221,8 @@ def _answer(function: Callable[..., Any], node: Node, request: dict[str, Any], t
     except (Exception, _TimeIsUp) as error:
         node.close()  # A late answer must not be taken for that of the next request.
         words = "no answer in time" if isinstance(error, _TimeIsUp) else f"{type(error).__name__}: {error}".rstrip(": ")
-        if isinstance(error, NotSupported):
-            return _error(_NOT_SUPPORTED, words)
+        if isinstance(error, (NotSupported, Aborted)):
+            return _error(_ABORTED if isinstance(error, Aborted) else _NOT_SUPPORTED, words)
         return _error(_DID_NOT_HAPPEN if isinstance(error, NotLeader) or traffic.proves_unsent(error) else _MAY_HAVE_HAPPENED, words)
 
 
@@ -213,7 +230,7 @@ def serve(**functions: Any) -> None:
     """Answers the lab's requests with these functions, or else with those of the main program."""
     known = functions or vars(sys.modules["__main__"])
     for name in ("read", "write"):
-        if not callable(known.get(name)):
+        if not callable(known.get(name)) and not callable(known.get("txn")):
             sys.exit(f"the client has no function '{name}'; define it before the call of serve()")
     signal.signal(signal.SIGALRM, _time_is_up)
     traffic = _Traffic()

@@ -28,7 +28,7 @@ final class ArchitectureTest {
             delimiter = '|',
             nullValues = "nothing",
             value = {
-                "workload | checker.history",
+                "workload | checker.history checker.model",
                 "faults | nothing",
                 "os | nothing",
                 "cluster | checker.history faults workload",
@@ -49,7 +49,7 @@ final class ArchitectureTest {
                 "follow | checker.history cluster system host run report",
                 "subject | faults workload host netns cluster system protocol judge run follow"
                         + " compose program docker docker.engine sim sim.program",
-                "report | checker.history checker judge faults",
+                "report | checker.history checker.model checker.txn checker judge faults",
                 "serve | report",
                 "nightly | report judge shards",
                 "shards | docker.engine",

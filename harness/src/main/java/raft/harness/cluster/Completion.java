@@ -42,7 +42,8 @@ public sealed interface Completion {
                 @Nullable String node,
                 long term,
                 long logIndex) {
-            HistoryEvent.Type type = Outcomes.type(invocation.f(), ending);
+            HistoryEvent.Type type =
+                    Outcomes.type(invocation.isRead() ? "read" : invocation.f(), ending);
             return new Operation(
                     invocation,
                     type,

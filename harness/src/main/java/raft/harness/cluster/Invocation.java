@@ -1,5 +1,6 @@
 package raft.harness.cluster;
 
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.workload.Operation;
 import raft.harness.workload.Retry;
@@ -45,6 +46,11 @@ public record Invocation(
     public Invocation(
             long process, String node, String f, Value key, Value value, long timeoutNanos) {
         this(process, node, f, key, value, timeoutNanos, Retry.NEVER);
+    }
+
+    /** Returns whether this is a read, or a transaction that only reads. */
+    public boolean isRead() {
+        return f.equals("read") || TxnStep.onlyReads(f, value);
     }
 
     /** Timeout of a single attempt. */

@@ -58,11 +58,11 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
      * Prepares a run.
      *
      * @param runFolder for the files of this run
-     * @param withCas whether the workload has compare-and-sets
+     * @param functions whether the workload has compare-and-sets
      * @param progress receives sentences for the user
      */
-    public void record(Path runFolder, boolean withCas, Consumer<String> progress) {
-        user.record(runFolder, withCas, progress);
+    public void record(Path runFolder, List<String> functions, Consumer<String> progress) {
+        user.record(runFolder, functions, progress);
         folder = runFolder;
         remarks = progress;
     }

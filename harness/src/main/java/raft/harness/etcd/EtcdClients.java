@@ -2,6 +2,7 @@ package raft.harness.etcd;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
@@ -21,9 +22,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -133,7 +132,7 @@ final class EtcdClients implements SystemClients {
                                             node,
                                             answer == null
                                                     ? learnt(failure)
-                                                    : learnt(invocation.f(), answer));
+                                                    : learnt(invocation, answer));
                                     return node;
                                 });
         assert ending != null;
@@ -164,6 +163,11 @@ final class EtcdClients implements SystemClients {
                             "/v3/kv/deleterange",
                             JSON.createObjectNode().put("key", key).toString());
             case "cas" -> new Call("/v3/kv/txn", transaction(key, invocation.value()).toString());
+            case TxnStep.FUNCTION ->
+                    new Call(
+                            "/v3/kv/txn",
+                            ListTransactions.request(
+                                    TxnStep.of(invocation.value()), serializableReads));
             default ->
                     throw new IllegalArgumentException(
                             "the etcd client has no operation '" + invocation.f() + "'");
@@ -194,11 +198,10 @@ final class EtcdClients implements SystemClients {
     }
 
     private static String base64(Value value) {
-        return Base64.getEncoder()
-                .encodeToString(StoredText.of(value).getBytes(StandardCharsets.UTF_8));
+        return Gateway.encoded(StoredText.of(value));
     }
 
-    private static Learnt learnt(String f, HttpResponse<String> answer) {
+    private static Learnt learnt(Invocation asked, HttpResponse<String> answer) {
         JsonNode json;
         try {
             json = JSON.readTree(answer.body());
@@ -210,7 +213,7 @@ final class EtcdClients implements SystemClients {
             return new Learnt(
                     CERTAIN.contains(error) ? Ending.REFUSED : Ending.UNKNOWN, null, error);
         }
-        return switch (f) {
+        return switch (asked.f()) {
             case "read" -> {
                 JsonNode found = json.path("kvs").path(0);
                 // The gateway omits an empty value. For a missing key there is no entry at all.
@@ -218,7 +221,8 @@ final class EtcdClients implements SystemClients {
                         Ending.DONE,
                         found.isMissingNode()
                                 ? Value.NIL
-                                : StoredText.value(text(found.path("value").asString(""))),
+                                : StoredText.value(
+                                        Gateway.decoded(found.path("value").asString(""))),
                         "");
             }
             case "cas" ->
@@ -226,12 +230,14 @@ final class EtcdClients implements SystemClients {
                             json.path("succeeded").asBoolean(false)
                                     ? Ending.DONE
                                     : Ending.COMPARE_FAILED);
+            case TxnStep.FUNCTION -> {
+                Value steps = ListTransactions.answer(TxnStep.of(asked.value()), json);
+                yield steps == null
+                        ? new Learnt(Ending.UNINTELLIGIBLE, null, "not one response for each step")
+                        : new Learnt(Ending.DONE, steps, "");
+            }
             default -> Learnt.of(Ending.DONE);
         };
-    }
-
-    private static String text(String base64) {
-        return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
     }
 
     /**

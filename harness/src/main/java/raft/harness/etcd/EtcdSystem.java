@@ -2,6 +2,7 @@ package raft.harness.etcd;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.TxnStep;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.system.ImageSource;
@@ -271,6 +272,6 @@ public final class EtcdSystem implements SystemUnderTest {
 
     @Override
     public boolean serves(String function) {
-        return FUNCTIONS.contains(function);
+        return FUNCTIONS.contains(function) || function.equals(TxnStep.FUNCTION);
     }
 }

@@ -1,6 +1,7 @@
 package raft.harness.judge;
 
 import raft.checker.history.HistoryEvent.Type;
+import raft.checker.history.TxnStep;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Trigger;
@@ -85,6 +86,14 @@ public record Gate(String name, boolean passed, String words) {
         List<Gate> gates = new ArrayList<>();
         for (String f : functions) {
             gates.add(succeeded(record, f));
+        }
+        if (functions.contains(TxnStep.FUNCTION)) {
+            boolean appended = record.hadDataAt(Long.MAX_VALUE);
+            gates.add(
+                    new Gate(
+                            "append-succeeded",
+                            appended,
+                            (appended ? "a" : "no") + " transaction with an append succeeded"));
         }
         double rate =
                 record.workloadNanos() == 0

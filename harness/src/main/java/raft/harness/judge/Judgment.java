@@ -46,7 +46,9 @@ public record Judgment(
             case Verdict.Violation violation ->
                     new Judgment(
                             Outcome.VIOLATION,
-                            Rules.LINEARIZABILITY,
+                            violation.explanation().anomaly() == null
+                                    ? Rules.LINEARIZABILITY
+                                    : Rules.ISOLATION,
                             violation.explanation().summary(),
                             -1,
                             verdict);

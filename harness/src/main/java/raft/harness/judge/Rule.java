@@ -14,7 +14,12 @@ public record Rule(String name, String requirement, boolean isLiveness) {
     public String finder() {
         return equals(Rules.NONE)
                 ? "nobody"
-                : equals(Rules.LINEARIZABILITY) ? "checker" : isLiveness ? "liveness" : "invariant";
+                : isOfHistory() ? "checker" : isLiveness ? "liveness" : "invariant";
+    }
+
+    /** Returns whether the checker decides this rule, from the history alone. */
+    public boolean isOfHistory() {
+        return equals(Rules.LINEARIZABILITY) || equals(Rules.ISOLATION);
     }
 
     @Override

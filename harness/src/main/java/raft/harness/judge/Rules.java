@@ -18,6 +18,10 @@ public final class Rules {
                     "linearizability",
                     "Each operation must seem to take effect at one moment between its request and"
                             + " its answer.");
+    public static final Rule ISOLATION =
+            safety(
+                    "isolation",
+                    "Transactions must keep the level of isolation that the workload names.");
     public static final Rule CRASH =
             safety("crash", "A node must not crash, or stop because it found a bug in itself.");
     public static final Rule PROGRAM =
@@ -301,6 +305,7 @@ public final class Rules {
         return List.of(
                         NONE,
                         LINEARIZABILITY,
+                        ISOLATION,
                         CRASH,
                         PROGRAM,
                         LOG_LINE,

@@ -3,6 +3,7 @@ package raft.harness.program;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
@@ -74,7 +75,7 @@ public final class ClientPrograms implements SystemClients {
 
     private final Program program;
     private final Path folder;
-    private final boolean probesCas;
+    private final List<String> functions;
     private final Consumer<Completion> sink;
     private final Consumer<String> remarks;
     private final ScheduledExecutorService timer =
@@ -160,7 +161,7 @@ public final class ClientPrograms implements SystemClients {
     /**
      * @param nodes each node's name and the address that its clients get
      * @param folder for the programs' standard error, one file per node
-     * @param probesCas whether the workload has compare-and-sets, so that the start may try one
+     * @param functions the workload's operations, which the start may try
      * @param sink receives the completions
      * @param remarks receives sentences for the user
      */
@@ -168,12 +169,12 @@ public final class ClientPrograms implements SystemClients {
             Program program,
             Map<String, InetSocketAddress> nodes,
             Path folder,
-            boolean probesCas,
+            List<String> functions,
             Consumer<Completion> sink,
             Consumer<String> remarks) {
         this.program = program;
         this.folder = folder;
-        this.probesCas = probesCas;
+        this.functions = List.copyOf(functions);
         this.sink = sink;
         this.remarks = remarks;
         nodes.forEach((name, address) -> this.nodes.put(name, new Node(name, address)));
@@ -189,8 +190,7 @@ public final class ClientPrograms implements SystemClients {
     @Override
     public synchronized void invoke(Invocation invocation) {
         Node own = named(invocation.node());
-        Node first =
-                invocation.f().equals("read") ? own : writeTo.getOrDefault(invocation.node(), own);
+        Node first = invocation.isRead() ? own : writeTo.getOrDefault(invocation.node(), own);
         begin(new Call(invocation, first, sink));
     }
 
@@ -236,7 +236,7 @@ public final class ClientPrograms implements SystemClients {
     private void end(Call call, Ending ending, @Nullable Value learnt, String detail) {
         if (!call.ended) {
             call.ended = true;
-            if (!call.invocation.f().equals("read")) {
+            if (!call.invocation.isRead()) {
                 wrote(call, ending);
             }
             String node = call.sent ? call.node.name : null;
@@ -444,7 +444,7 @@ public final class ClientPrograms implements SystemClients {
         JsonOperations.Answer answer = JsonOperations.answer(call.invocation, message.body());
         if (answer.another()) {
             Node next = after(call.node);
-            if (!call.invocation.f().equals("read")) {
+            if (!call.invocation.isRead()) {
                 writeTo.put(call.invocation.node(), next);
             } else if (call.askedCount < nodes.size()) {
                 ask(call, next);
@@ -524,8 +524,8 @@ public final class ClientPrograms implements SystemClients {
     }
 
     /**
-     * Tries a read, a write and a cas at one node. Retries the read and the write until the
-     * deadline. Returns what is wrong, or "".
+     * Tries each {@link Probe} at one node. Retries the read and the write until the deadline.
+     * Returns what is wrong, or "".
      *
      * @param refusing this method adds an error text to it if the node refuses writes. If another
      *     node works, the user sees that text instead of the return value
@@ -534,19 +534,15 @@ public final class ClientPrograms implements SystemClients {
         Value key = Value.of(PROBE_KEY + names().indexOf(node));
         long crashingSince = 0;
         long timeoutNanos = PROBE_NANOS;
-        List<Probe> probes =
-                List.of(
-                        new Probe("read", Value.NIL),
-                        new Probe("write", Value.of(1)),
-                        new Probe("cas", new Value.Seq(List.of(Value.of(1), Value.of(2)))));
-        for (Probe probe : probes.subList(0, probesCas ? 3 : 2)) {
+        for (Probe probe : Probe.of(functions, key)) {
             while (true) {
                 long asked = System.nanoTime();
                 CompletableFuture<Completion.Operation> result = new CompletableFuture<>();
                 synchronized (this) {
                     Node own = named(node);
                     var invocation =
-                            new Invocation(0, node, probe.f, key, probe.value, timeoutNanos);
+                            new Invocation(
+                                    0, node, probe.f(), probe.key(), probe.value(), timeoutNanos);
                     begin(new Call(invocation, writeTo.getOrDefault(node, own), result::complete));
                 }
                 Completion.Operation answer = result.join();
@@ -562,10 +558,11 @@ public final class ClientPrograms implements SystemClients {
                     }
                 }
                 if (answer.type() == HistoryEvent.Type.OK) {
-                    if (probe.f.equals("read") && !(answer.value() instanceof Value.Nil)) {
+                    Value found = probe.found(answer.value());
+                    if (!(found instanceof Value.Nil)) {
                         return node
                                 + " returned "
-                                + Value.shown(answer.value())
+                                + Value.shown(found)
                                 + " for a key that was never written; the client must answer null"
                                 + " for a missing key, and the store must not hold data of an"
                                 + " earlier run";
@@ -573,8 +570,15 @@ public final class ClientPrograms implements SystemClients {
                     break;
                 }
                 // A store without compare-and-set can still be tested.
-                if (probe.f.equals("cas") && !crashed) {
+                if (probe.kind().equals("cas") && !crashed) {
                     break;
+                }
+                if (probe.f().equals(TxnStep.FUNCTION)
+                        && Ending.NOT_SUPPORTED.isIn(answer.error())) {
+                    return "the client "
+                            + program.name()
+                            + " has no transactions; give it the request txn (docs/clients.md), or"
+                            + " use --workload register";
                 }
                 long now = System.nanoTime();
                 crashingSince = !crashed ? 0 : crashingSince == 0 ? now : crashingSince;
@@ -593,7 +597,8 @@ public final class ClientPrograms implements SystemClients {
                         timedOut ? Math.min(PROBE_NANOS_MAX, 2 * timeoutNanos) : timeoutNanos;
                 if (now - deadline > 0) {
                     String error = String.valueOf(answer.error());
-                    if (probe.f.equals("write") && error.startsWith(Ending.UNKNOWN.error(""))) {
+                    if (probe.kind().equals("write")
+                            && error.startsWith(Ending.UNKNOWN.error(""))) {
                         refusing.put(
                                 node,
                                 node
@@ -603,7 +608,7 @@ public final class ClientPrograms implements SystemClients {
                                         + error);
                     }
                     return "every "
-                            + probe.f
+                            + probe.f()
                             + " failed at "
                             + node
                             + " ("
@@ -645,8 +650,6 @@ public final class ClientPrograms implements SystemClients {
                         + "; if answers take longer, raise the client's own timeout and --timeout"
                 : "check --port, or give the node more time with --startup";
     }
-
-    private record Probe(String f, Value value) {}
 
     @Override
     public void close() {

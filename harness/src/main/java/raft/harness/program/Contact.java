@@ -73,6 +73,7 @@ public final class Contact {
         } catch (IOException e) {
             // The program has ended already. Its output, read below, shows why.
         }
+        var services = new Services();
         try {
             while (true) {
                 Message message = process.output.next();
@@ -81,6 +82,10 @@ public final class Contact {
                 }
                 if (Init.isAnswer(message)) {
                     return Abilities.of(message.body());
+                }
+                if (services.has(message.to())) {
+                    process.write(services.answer(init.message().to(), message, 0).line());
+                    process.flush();
                 }
             }
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package raft.harness.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
@@ -17,20 +18,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Translates operations into requests of Maelstrom's lin-kv and echo workloads. Also translates the
- * replies into results.
+ * Translates operations into requests of Maelstrom's lin-kv, txn-list-append and echo workloads.
+ * Also translates the replies into results.
  */
 public final class JsonOperations {
     /** The types of requests. */
-    public static final Set<String> REQUESTS = Set.of("read", "write", "cas", "echo");
+    public static final Set<String> REQUESTS =
+            Set.of("read", "write", "cas", TxnStep.FUNCTION, "echo");
 
     /** Error code for "the operation may have happened". */
     public static final int CRASH = 13;
 
-    private static final int NOT_SUPPORTED = 10;
+    static final int NOT_SUPPORTED = 10;
     private static final int TEMPORARILY_UNAVAILABLE = 11;
-    private static final int KEY_DOES_NOT_EXIST = 20;
-    private static final int PRECONDITION_FAILED = 22;
+    static final int KEY_DOES_NOT_EXIST = 20;
+    static final int PRECONDITION_FAILED = 22;
 
     /**
      * Error codes for "this did not happen and never will". After any other error, the operation
@@ -94,6 +96,7 @@ public final class JsonOperations {
                 body.set("from", json(pair.getFirst()));
                 body.set("to", json(pair.getLast()));
             }
+            case TxnStep.FUNCTION -> body.set("txn", json(asked.value()));
             case "echo" -> body.set("echo", json(asked.value()));
             default -> {
                 return null;
@@ -120,8 +123,23 @@ public final class JsonOperations {
                     body.has("echo")
                             ? Answer.done(value(body.get("echo")))
                             : unintelligible("echo_ok has no \"echo\"");
+            case TxnStep.FUNCTION -> transaction(asked.value(), body.path("txn"));
             default -> Answer.done(null);
         };
+    }
+
+    private static Answer transaction(Value asked, JsonNode answer) {
+        try {
+            List<TxnStep> steps = TxnStep.of(value(answer));
+            if (TxnStep.answers(TxnStep.of(asked), steps)) {
+                return Answer.done(TxnStep.value(steps));
+            }
+        } catch (IllegalArgumentException e) {
+            // Reported below, like an answer with other steps.
+        }
+        return unintelligible(
+                "\"txn\" in txn_ok must repeat the steps of the request, with a list or null in"
+                        + " each read");
     }
 
     private static Answer unintelligible(String why) {

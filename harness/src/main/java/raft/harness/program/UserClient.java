@@ -38,7 +38,7 @@ public final class UserClient {
 
     private final @Nullable LeaderQuestion leader;
     private Path folder = Path.of("");
-    private boolean usesCas;
+    private List<String> functions = List.of();
     private Consumer<String> remarks = _ -> {};
 
     /** Null until the client has answered a status request. */
@@ -60,12 +60,12 @@ public final class UserClient {
     /**
      * Prepares a run.
      *
-     * @param withCas whether the workload has compare-and-sets
+     * @param used the workload's operations
      * @param progress receives sentences for the user
      */
-    public void record(Path runFolder, boolean withCas, Consumer<String> progress) {
+    public void record(Path runFolder, List<String> used, Consumer<String> progress) {
         folder = runFolder;
-        usesCas = withCas;
+        functions = used;
         remarks = progress;
     }
 
@@ -99,7 +99,7 @@ public final class UserClient {
                         client.inside(launcher),
                         nodes,
                         folder.resolve("clients"),
-                        usesCas,
+                        functions,
                         sink,
                         remarks);
         ClientStatus asking =

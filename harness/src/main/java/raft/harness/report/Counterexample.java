@@ -5,13 +5,22 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.Verdict;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.TxnStep;
+import raft.checker.history.Value;
+import raft.checker.txn.Anomaly;
 
 import tools.jackson.databind.JsonNode;
 
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -23,8 +32,14 @@ import java.util.stream.IntStream;
  * @param toNanos the time of the wrong answer, or else of the event that proves the violation, in
  *     nanoseconds since the start of the run
  * @param node the node that gave the wrong answer, or "" if it is unknown
+ * @param anomaly what transactions did wrong; null for other operations
  */
-public record Counterexample(String summary, List<HistoryEvent> events, long toNanos, String node) {
+public record Counterexample(
+        String summary,
+        List<HistoryEvent> events,
+        long toNanos,
+        String node,
+        Results.@Nullable AnomalyResult anomaly) {
     private static final Pattern NUMBER = Pattern.compile("^\\s*(\\d{1,18})\\s.*");
 
     public Counterexample {
@@ -46,7 +61,30 @@ public record Counterexample(String summary, List<HistoryEvent> events, long toN
         }
         JsonNode wrong = run.results().path("wrongAnswer");
         int position = wrong.isNumber() ? history.positionOf(wrong.asLong()) : -1;
-        return of(explanation, numbers, history, position < 0 ? null : history.event(position));
+        return of(
+                explanation,
+                numbers,
+                history,
+                position < 0 ? null : history.event(position),
+                anomaly(run.results().path("anomaly")));
+    }
+
+    private static Results.@Nullable AnomalyResult anomaly(JsonNode saved) {
+        if (!saved.isObject()) {
+            return null;
+        }
+        return new Results.AnomalyResult(
+                saved.path("name").asString(""),
+                saved.path("cycle")
+                        .valueStream()
+                        .map(
+                                step ->
+                                        new Results.CycleStep(
+                                                step.path("from").asString(""),
+                                                step.path("to").asString(""),
+                                                step.path("dependency").asString(""),
+                                                step.path("why").asString("")))
+                        .toList());
     }
 
     /** Returns the counterexample of a violation that was just found in the history. */
@@ -55,7 +93,12 @@ public record Counterexample(String summary, List<HistoryEvent> events, long toN
         for (HistoryEvent event : explanation.events()) {
             add(numbers, history, event.index());
         }
-        return of(explanation.summary(), numbers, history, explanation.wrongAnswer());
+        return of(
+                explanation.summary(),
+                numbers,
+                history,
+                explanation.wrongAnswer(),
+                Results.AnomalyResult.of(explanation));
     }
 
     /** In an excerpt or another tool's history, an event's index differs from its position. */
@@ -70,7 +113,8 @@ public record Counterexample(String summary, List<HistoryEvent> events, long toN
             String summary,
             BitSet numbers,
             HistoryIndex history,
-            @Nullable HistoryEvent wrongAnswer) {
+            @Nullable HistoryEvent wrongAnswer,
+            Results.@Nullable AnomalyResult anomaly) {
         long provenNanos = numbers.isEmpty() ? 0 : history.timeNanos(numbers.length() - 1);
         return new Counterexample(
                 summary,
@@ -78,11 +122,68 @@ public record Counterexample(String summary, List<HistoryEvent> events, long toN
                         .mapToObj(history::event)
                         .toList(),
                 wrongAnswer == null ? provenNanos : wrongAnswer.timeNanos(),
-                wrongAnswer == null || wrongAnswer.node() == null ? "" : wrongAnswer.node());
+                wrongAnswer == null || wrongAnswer.node() == null ? "" : wrongAnswer.node(),
+                anomaly);
+    }
+
+    /** Returns the last event of each operation: its completion, if it has one. */
+    public List<HistoryEvent> lastEvents() {
+        Map<Long, HistoryEvent> open = new LinkedHashMap<>();
+        List<HistoryEvent> last = new ArrayList<>();
+        for (HistoryEvent event : events) {
+            if (event.type() == HistoryEvent.Type.INVOKE) {
+                open.put(event.process(), event);
+            } else {
+                open.remove(event.process());
+                last.add(event);
+            }
+        }
+        last.addAll(open.values());
+        return last;
     }
 
     /** When the first operation began, in nanoseconds since the start of the run. */
     public long fromNanos() {
         return events.isEmpty() ? 0 : events.getFirst().timeNanos();
+    }
+
+    /**
+     * Returns the events as a history that shows the violation by itself. The lists that
+     * transactions read lose the elements of other transactions, which would look invented.
+     */
+    public List<HistoryEvent> standingAlone() {
+        if (anomaly == null || anomaly.name().equals(Anomaly.Kind.UNKNOWN_ELEMENT.label())) {
+            return events;
+        }
+        Set<TxnStep> appends =
+                events.stream()
+                        .flatMap(event -> steps(event).stream())
+                        .filter(step -> !step.isRead())
+                        .collect(Collectors.toSet());
+        UnaryOperator<TxnStep> own =
+                step ->
+                        step.elements().isEmpty() || !step.isRead()
+                                ? step
+                                : step.answered(
+                                        step.elements().stream()
+                                                .filter(
+                                                        element ->
+                                                                appends.contains(
+                                                                        TxnStep.append(
+                                                                                step.key(),
+                                                                                element)))
+                                                .toList());
+        return events.stream()
+                .map(
+                        event ->
+                                event.as(
+                                        TxnStep.FUNCTION,
+                                        Value.NIL,
+                                        TxnStep.value(steps(event).stream().map(own).toList())))
+                .toList();
+    }
+
+    private static List<TxnStep> steps(HistoryEvent event) {
+        return TxnStep.of(event.f(), event.key(), event.value());
     }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * The moment at which a run went wrong: operations that contradict each other, or a broken rule.
  *
- * @param rule the broken rule, or {@link Rules#NONE} if the history is not linearizable
+ * @param rule the broken rule, or {@link Rules#NONE} if the checker rejects the history
  * @param words what happened, in full sentences
  * @param node the node that gave the wrong answer or broke the rule, or "" if it is unknown
  * @param fromNanos when the failure began, measured from the start of the run. For a broken rule,
@@ -31,8 +31,6 @@ import java.util.stream.Stream;
 public record Failure(Rule rule, String words, String node, long fromNanos, long toNanos) {
     private static final Map<Rule, String> HEADLINES =
             Map.of(
-                    Rules.NONE,
-                    "The history is not linearizable: the system under test is wrong",
                     Rules.CRASH,
                     "A node crashed",
                     Rules.AVAILABILITY,
@@ -42,6 +40,14 @@ public record Failure(Rule rule, String words, String node, long fromNanos, long
                     Rules.PROGRAM,
                     "The program broke a rule");
 
+    /** Returns the headline of any failure of this run. */
+    public String headline(RunFiles run) {
+        return rule.equals(Rules.NONE)
+                ? "The history is not " + run.promise() + ": the system under test is wrong"
+                : headline();
+    }
+
+    /** Returns the headline of a broken rule. */
     public String headline() {
         return HEADLINES.getOrDefault(rule, "A rule is broken: " + rule);
     }

@@ -6,6 +6,7 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
@@ -343,6 +344,7 @@ public final class ReportPage {
                 .forEach(line -> out.append("<p>").append(Html.text(line)).append("</p>"));
         out.append("</div>");
         if (why != null && !why.events().isEmpty()) {
+            out.append(CyclePicture.of(why));
             counterexample(out, why);
         }
         out.append("<p class=\"noprint\"><button type=\"button\" data-failing>");
@@ -359,13 +361,14 @@ public final class ReportPage {
             case "valid" ->
                     String.format(
                             Locale.ROOT,
-                            "All %,d operations are linearizable%s",
+                            "All %,d operations are %s%s",
                             results.path("operations").asLong(0),
+                            run.promise(),
                             Summary.scope(run.texts("untested")));
             case "violation" ->
                     failures.isEmpty()
                             ? "The system under test is wrong"
-                            : failures.getFirst().headline();
+                            : failures.getFirst().headline(run);
             case "unknown" -> "The check ended without a verdict";
             case "insufficient-evidence" -> "Nothing wrong was found, but too little was tested";
             case "error" -> "The lab or its environment failed; no verdict on the system";
@@ -401,7 +404,9 @@ public final class ReportPage {
                     out,
                     event.value() instanceof Value.Nil
                             ? event.type() == HistoryEvent.Type.INVOKE ? "" : "nil"
-                            : event.value().toString());
+                            : event.f().equals(TxnStep.FUNCTION)
+                                    ? event.shownValue()
+                                    : event.value().toString());
             cell(out, event.node() == null ? "" : event.node());
             out.append("</td></tr>");
         }

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Verdict;
+import raft.checker.model.Isolation;
+import raft.checker.txn.Anomaly;
 import raft.harness.judge.Outcome;
 
 import java.util.List;
@@ -25,11 +27,13 @@ import java.util.Map;
  * @param counterexample the smallest impossible part of the history that was found, as history
  *     lines; null unless there is a violation
  * @param wrongAnswer index of the event with the answer that {@code explanation} calls wrong
+ * @param isolation the level that transactions were checked for; null for other operations
+ * @param anomaly what transactions did wrong, or null
  * @param reasons the other reasons for the verdict: broken rules, errors, and why the checker gave
  *     up. The conditions for enough evidence are in {@code gates}
  * @param brokenRules broken rules other than linearizability, with their times
- * @param linearizability the checker's own verdict, before the gates are applied: "valid",
- *     "violation", "unknown" or "not-checked"
+ * @param linearizability the checker's own verdict, also on transactions, before the gates are
+ *     applied: "valid", "violation", "unknown" or "not-checked"
  * @param counts number of history events by kind of operation, then by type (invoke, ok, fail,
  *     info)
  * @param errors how often each error occurred
@@ -52,6 +56,8 @@ public record Results(
         @Nullable String explanation,
         @Nullable List<String> counterexample,
         @Nullable Long wrongAnswer,
+        @Nullable String isolation,
+        @Nullable AnomalyResult anomaly,
         List<String> reasons,
         List<BrokenRule> brokenRules,
         String linearizability,
@@ -74,6 +80,16 @@ public record Results(
         return why == null || why.wrongAnswer() == null ? null : why.wrongAnswer().index();
     }
 
+    /** Returns the value of {@code isolation} for a model. */
+    public static @Nullable String isolation(String model) {
+        return Isolation.named(model) == null ? null : model;
+    }
+
+    /** Returns what a valid history is: "linearizable", "serializable", … */
+    String promise() {
+        return Isolation.promiseOf(String.valueOf(isolation));
+    }
+
     /**
      * A broken rule other than linearizability.
      *
@@ -81,6 +97,39 @@ public record Results(
      * @param words what happened, with the names of the nodes
      */
     public record BrokenRule(String rule, long millis, String words) {}
+
+    /**
+     * What transactions did wrong.
+     *
+     * @param name for example "G-single-realtime"
+     * @param cycle empty if the anomaly needs no cycle
+     */
+    public record AnomalyResult(String name, List<CycleStep> cycle) {
+        /** Returns null if there is no explanation, or it is not about transactions. */
+        public static @Nullable AnomalyResult of(Verdict.@Nullable Explanation why) {
+            Anomaly anomaly = why == null ? null : why.anomaly();
+            return anomaly == null
+                    ? null
+                    : new AnomalyResult(
+                            anomaly.name(),
+                            anomaly.cycle().stream()
+                                    .map(
+                                            link ->
+                                                    new CycleStep(
+                                                            link.from(),
+                                                            link.to(),
+                                                            link.dependency().label(),
+                                                            link.why()))
+                                    .toList());
+        }
+    }
+
+    /**
+     * Why the transaction {@code from} must precede {@code to}.
+     *
+     * @param dependency "ww", "wr", "rw" or "rt"
+     */
+    public record CycleStep(String from, String to, String dependency, String why) {}
 
     public record GateResult(String name, boolean passed, String words) {}
 

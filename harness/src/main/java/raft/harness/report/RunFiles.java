@@ -2,6 +2,7 @@ package raft.harness.report;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.model.Isolation;
 import raft.harness.files.FileFormat;
 import raft.harness.files.NewerFormatException;
 
@@ -132,6 +133,11 @@ public final class RunFiles {
         return List.copyOf(problems);
     }
 
+    /** Returns what a valid history of this run is: "linearizable", "serializable", … */
+    String promise() {
+        return Isolation.promiseOf(results.path("isolation").asString(""));
+    }
+
     /** Returns the explanation of a violation, or null if there is none. */
     public @Nullable String explanation() {
         return results.path("explanation").isString()
@@ -174,6 +180,9 @@ public final class RunFiles {
         }
         JsonNode reasons = results.path("reasons");
         String why = newer != null ? newer.getMessage() : explanation();
+        if (why != null && results.has("anomaly")) {
+            why = why.lines().findFirst().orElse("");
+        }
         if (why == null) {
             why = reasons.isArray() && !reasons.isEmpty() ? reasons.get(0).asString("") : "";
         }

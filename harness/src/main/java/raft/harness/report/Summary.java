@@ -35,7 +35,7 @@ public final class Summary {
         }
         if (results.explanation() != null) {
             lines.add("");
-            lines.add("Why the history is not linearizable:");
+            lines.add("Why the history is not " + results.promise() + ":");
             results.explanation().lines().forEach(line -> lines.add("  " + line));
         }
         if (results.counterexample() != null) {
@@ -120,12 +120,15 @@ public final class Summary {
         return switch (Outcome.of(results.verdict())) {
             case VALID ->
                     String.format(
-                            "VALID%s: %d operations are linearizable (checked in %.2f s).",
+                            "VALID%s: %d operations are %s (checked in %.2f s).",
                             scope(results.untested()),
                             results.operations(),
+                            results.promise(),
                             results.checkSeconds());
             case VIOLATION ->
-                    "VIOLATION: the history is not linearizable; the system under test is wrong.";
+                    "VIOLATION: the history is not "
+                            + results.promise()
+                            + "; the system under test is wrong.";
             case UNKNOWN -> "UNKNOWN: the check ended without a verdict.";
             case INSUFFICIENT_EVIDENCE ->
                     "NOT ENOUGH EVIDENCE: nothing wrong was found, but too little was tested.";

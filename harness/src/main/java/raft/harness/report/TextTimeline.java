@@ -3,7 +3,9 @@ package raft.harness.report;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
+import raft.checker.txn.Anomaly;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -167,11 +169,14 @@ public final class TextTimeline {
 
     /**
      * Returns an operation in a few characters, for example "w 3=364" (write 364 to key 3) or "c
-     * 3=364→373" (compare-and-set).
+     * 3=364→373" (compare-and-set). A transaction has only its name.
      */
     static String brief(HistoryEvent asked, @org.jspecify.annotations.Nullable HistoryEvent ended) {
         HistoryEvent learnt = ended != null && ended.type() == Type.OK ? ended : null;
         Value value = (learnt == null ? asked : learnt).value();
+        if (asked.f().equals(TxnStep.FUNCTION)) {
+            return Anomaly.Party.nameOf((ended == null ? asked : ended).index());
+        }
         String key = asked.key() instanceof Value.Nil ? "" : Value.plain(asked.key()) + "=";
         return asked.f().charAt(0)
                 + " "

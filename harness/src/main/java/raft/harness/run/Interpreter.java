@@ -493,11 +493,11 @@ public final class Interpreter {
         int insertionPoint = -Collections.binarySearch(freeProcesses, free) - 1;
         freeProcesses.add(insertionPoint, free);
         record.completed(event, invocation);
-        if (event.type() == Type.OK && !event.f().equals("read")) {
+        if (event.type() == Type.OK && !asked.isRead()) {
             state.acknowledged();
             record.acknowledged(event.timeNanos());
         }
-        if (!event.f().equals("read")) {
+        if (!asked.isRead()) {
             if (RunRecord.isDecided(event)) {
                 recoveringSinceNanos = -1;
                 state.decided(now());

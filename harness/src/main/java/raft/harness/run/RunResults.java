@@ -33,6 +33,7 @@ final class RunResults {
             Path folder,
             @Nullable String tested,
             String repeat,
+            String model,
             List<String> functions,
             List<Gate> gates,
             List<String> selfTest,
@@ -45,10 +46,10 @@ final class RunResults {
         this.decision = decision;
     }
 
-    /** Returns the broken rules, except linearizability, which has its own explanation. */
+    /** Returns the broken rules, except those of the history, which have their own explanation. */
     private List<Results.BrokenRule> brokenRules() {
         return decision.all().stream()
-                .filter(one -> one.isViolation() && !one.rule().equals(Rules.LINEARIZABILITY))
+                .filter(one -> one.isViolation() && !one.rule().isOfHistory())
                 .map(
                         one ->
                                 new Results.BrokenRule(
@@ -68,7 +69,7 @@ final class RunResults {
     private List<String> reasons() {
         return Judgment.worstFirst(decision.all()).stream()
                 .filter(one -> one.outcome().compareTo(Outcome.INSUFFICIENT_EVIDENCE) > 0)
-                .filter(one -> !one.isViolation() || !one.rule().equals(Rules.LINEARIZABILITY))
+                .filter(one -> !one.isViolation() || !one.rule().isOfHistory())
                 .map(Judgment::words)
                 .distinct()
                 .toList();
@@ -90,6 +91,8 @@ final class RunResults {
                         ? null
                         : explanation.events().stream().map(EventLine::of).toList(),
                 Results.wrongAnswer(explanation),
+                Results.isolation(run.model),
+                Results.AnomalyResult.of(explanation),
                 reasons(),
                 brokenRules(),
                 switch (verdict) {

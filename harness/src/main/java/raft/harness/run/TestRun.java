@@ -13,7 +13,6 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.SlowStep;
-import raft.harness.cluster.UnsupportedException;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
@@ -228,8 +227,7 @@ public final class TestRun {
             historyFailed(e);
         } catch (Interpreter.RecordingFailedException e) {
             historyFailed(e.failure());
-        } catch (UnsupportedException e) {
-            fail(String.valueOf(e.getMessage()));
+
         } catch (RuntimeException e) {
             fail("the harness failed: " + e);
         } finally {
@@ -507,6 +505,7 @@ public final class TestRun {
                                         folder.path(),
                                         tested(),
                                         parameters.repeat(),
+                                        workload.model(),
                                         workload.functions(),
                                         gates,
                                         selfTest,

@@ -30,7 +30,8 @@ public final class Keyed {
         WAKING(16),
         LATE(17),
         SURVIVAL(18),
-        PROGRAM(19);
+        PROGRAM(19),
+        SERVICE(20);
 
         private final int code;
 

@@ -1,6 +1,7 @@
 package raft.harness.sim;
 
 import raft.checker.history.HistoryEvent;
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.workload.Operation;
 import raft.harness.workload.Retry;
@@ -74,6 +75,10 @@ final class ScriptedWorkload implements Workload {
     @Override
     public List<Operation> finalOperations() {
         LinkedHashSet<Value> keys = new LinkedHashSet<>();
+        if (functions().contains(TxnStep.FUNCTION)) {
+            script.forEach(step -> TxnStep.of(step.value()).forEach(one -> keys.add(one.key())));
+            return Operation.transactionsThatRead(keys);
+        }
         script.forEach(step -> keys.add(step.key()));
         return switch (model()) {
             case "queue" -> ofAll(keys, "dequeue", Value.NIL);

@@ -135,7 +135,7 @@ final class Command implements Subject {
     @Override
     public Cluster start(Setup setup) throws IOException {
         UserClient user = client();
-        user.record(setup.folder(), setup.usesCas(), setup.progress());
+        user.record(setup.folder(), setup.functions(), setup.progress());
         List<LocalNode> nodes = localNodes(setup.members());
         Forwarding.Mode mode =
                 Stream.concat(Stream.of(command), choice.nodes().environment().values().stream())
@@ -156,7 +156,7 @@ final class Command implements Subject {
                             List.of(),
                             null,
                             user);
-            services.record(setup.folder(), setup.usesCas(), setup.progress());
+            services.record(setup.folder(), setup.functions(), setup.progress());
             return DockerCluster.start(
                     DockerOptions.ofSystem(setup.runId(), nodes.size(), services)
                             .withStartupTimeout(startupMillis),

@@ -58,13 +58,13 @@ final class Composed extends InContainers {
 
     @Override
     public Cluster start(Setup setup) throws IOException {
-        services.record(setup.folder(), setup.usesCas(), setup.progress());
+        services.record(setup.folder(), setup.functions(), setup.progress());
         return start(services, setup);
     }
 
     @Override
     public Cluster attach(RunningCluster at, Path folder) {
-        services.record(folder, false, _ -> {});
+        services.record(folder, List.of(), _ -> {});
         return FollowedCluster.live(at.asHost(), kind(), at.nodes())
                 .withClients(services, at.clients());
     }

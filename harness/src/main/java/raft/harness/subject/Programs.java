@@ -12,6 +12,7 @@ import raft.harness.sim.program.Chapter;
 import raft.harness.sim.program.ProgramClusters;
 import raft.harness.sim.program.ProgramRuns;
 import raft.harness.sim.program.ProgramSettings;
+import raft.harness.workload.Workloads;
 
 import java.io.IOException;
 import java.util.List;
@@ -22,7 +23,8 @@ public final class Programs implements Subject {
     /** The name that a run's results use for a cluster of programs. */
     public static final String KIND = "bin";
 
-    private static final Set<String> WORKLOADS = Set.of("register", "cas-register", "echo");
+    private static final Set<String> WORKLOADS =
+            Set.of("register", "cas-register", Workloads.TRANSACTIONS, "echo");
     private final Choice choice;
     private final Program program;
     private Abilities abilities = Abilities.NONE;
@@ -52,7 +54,7 @@ public final class Programs implements Subject {
                 ? ""
                 : "--bin does not support the workload '"
                         + name
-                        + "'; use register, cas-register or echo";
+                        + "'; use register, cas-register, txn-list-append or echo";
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * @param spareCount number of extra nodes that can become members later
  * @param simulation the seed and the network, for nodes whose messages the lab carries
  * @param killsAll whether a program may be killed even if it keeps its state only in memory
- * @param usesCas whether the start may try a compare-and-set
+ * @param functions the workload's operations, which the start may try
  * @param needs what the faults of the run need
  * @param environment more variables for nodes in containers
  * @param folder the run's folder
@@ -26,7 +26,7 @@ public record Setup(
         int spareCount,
         SimOptions simulation,
         boolean killsAll,
-        boolean usesCas,
+        List<String> functions,
         Needs needs,
         Map<String, String> environment,
         Path folder,

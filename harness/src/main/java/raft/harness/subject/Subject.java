@@ -38,7 +38,7 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
 
     /** Returns why it cannot run a workload, or "". */
     default String whyNot(String workload) {
-        return "";
+        return Subjects.whyNotOurNode(workload);
     }
 
     /** Returns the families of faults that would prove nothing about it, or that it cannot have. */

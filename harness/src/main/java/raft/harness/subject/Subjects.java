@@ -142,6 +142,15 @@ public final class Subjects {
         return planted;
     }
 
+    /** Returns why our own node cannot run a workload, or "". */
+    public static String whyNotOurNode(String workload) {
+        return Workloads.parse(workload).name().equals(Workloads.TRANSACTIONS)
+                ? "our own node has no transactions; run "
+                        + Workloads.TRANSACTIONS
+                        + " with --bin, --compose, --run or --system etcd"
+                : "";
+    }
+
     /** Returns which operation of a workload a system lacks, or "". */
     static String whyNot(String system, Predicate<String> serves, String workload) {
         return Workloads.parse(workload).make(1, 1, 1).functions().stream()

@@ -1,5 +1,7 @@
 package raft.harness.workload;
 
+import raft.checker.model.Isolation;
+
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,6 +22,8 @@ import java.util.TreeMap;
  * @param writesPerKey number of writes and compare-and-sets on a register before a new key replaces
  *     it; 0 for no limit
  * @param repeats whether every fourth register gets only the values 0, 1 and 2
+ * @param length the most steps in a transaction, 1 to 100
+ * @param isolation the level that transactions must keep
  */
 public record WorkloadOptions(
         int keys,
@@ -30,7 +34,11 @@ public record WorkloadOptions(
         boolean sessions,
         boolean cas,
         int writesPerKey,
-        boolean repeats) {
+        boolean repeats,
+        int length,
+        Isolation isolation) {
+
+    private static final int USUAL_LENGTH = 4;
 
     WorkloadOptions(
             int keys,
@@ -48,7 +56,9 @@ public record WorkloadOptions(
                 sessions,
                 true,
                 0,
-                false);
+                false,
+                USUAL_LENGTH,
+                Isolation.STRICT_SERIALIZABLE);
     }
 
     /**
@@ -79,15 +89,24 @@ public record WorkloadOptions(
                         onOff(given, "sessions", sessions),
                         onOff(given, "cas", cas),
                         number(given, "writes", writesPerKey, 1, 100_000),
-                        onOff(given, "repeat", repeats));
+                        onOff(given, "repeat", repeats),
+                        number(given, "length", length, 1, 100),
+                        given.containsKey("isolation")
+                                ? Isolation.parse(given.remove("isolation"))
+                                : isolation);
         if (!given.isEmpty()) {
             throw new IllegalArgumentException(
                     "a workload has no option '"
                             + given.keySet().iterator().next()
                             + "'; choose from keys, per-key, writes, reads, hot, burst, sessions,"
-                            + " cas, repeat");
+                            + " cas, repeat, length, isolation");
         }
         return chosen;
+    }
+
+    /** Returns whether an option for transactions differs from its default. */
+    boolean shapesTransactions() {
+        return length != USUAL_LENGTH || isolation != Isolation.STRICT_SERIALIZABLE;
     }
 
     private static int number(Map<String, String> given, String name, int usual, int min, int max) {

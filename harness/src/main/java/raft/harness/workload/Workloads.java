@@ -2,6 +2,8 @@ package raft.harness.workload;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
+import raft.checker.history.OtherTransactions;
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.workload.Generators.Draw;
 
@@ -24,6 +26,9 @@ public final class Workloads {
      * The workload for the first test of a user's own program. It works only with {@code --bin}.
      */
     public static final String ECHO = "echo";
+
+    /** The workload of transactions on lists. Our own node has no transactions. */
+    public static final String TRANSACTIONS = "txn-list-append";
 
     private static final Map<String, Entry> NAMED = new LinkedHashMap<>();
 
@@ -74,6 +79,11 @@ public final class Workloads {
                 new WorkloadOptions(3, 100, 20, 0, 0, true),
                 Workloads::retries);
         add(
+                TRANSACTIONS,
+                "transactions on several lists; not for our own node",
+                new WorkloadOptions(5, 100, 40, 0, 0, false),
+                Workloads::transactions);
+        add(
                 ECHO,
                 "only with --bin: each node sends back what it gets",
                 new WorkloadOptions(1, 100, 0, 0, 0, false),
@@ -111,6 +121,10 @@ public final class Workloads {
 
     private static Entry entry(String name) {
         Entry entry = NAMED.get(name);
+        OtherTransactions refused = OtherTransactions.named(name);
+        if (refused != null) {
+            throw new IllegalArgumentException(refused.refusal());
+        }
         if (entry == null) {
             throw new IllegalArgumentException(
                     "unknown workload '"
@@ -121,8 +135,13 @@ public final class Workloads {
         return entry;
     }
 
-    /** Names of all workloads except {@link #ECHO}. The default comes first. */
+    /** Names of the workloads that our own node can run. The default comes first. */
     public static List<String> names() {
+        return offered().stream().filter(name -> !name.equals(TRANSACTIONS)).toList();
+    }
+
+    /** Names of all workloads except {@link #ECHO}. */
+    public static List<String> offered() {
         return NAMED.keySet().stream().filter(name -> !name.equals(ECHO)).toList();
     }
 
@@ -148,7 +167,11 @@ public final class Workloads {
         if (!options.cas() && !name.equals("register")) {
             throw new IllegalArgumentException("only the workload register has the option cas=off");
         }
-        if ((options.writesPerKey() > 0 || options.repeats())
+        if (options.shapesTransactions() && !name.equals(TRANSACTIONS)) {
+            throw new IllegalArgumentException(
+                    "only the workload " + TRANSACTIONS + " has the options length and isolation");
+        }
+        if (((options.writesPerKey() > 0 && !name.equals(TRANSACTIONS)) || options.repeats())
                 && !List.of("register", "cas-register").contains(name)) {
             throw new IllegalArgumentException(
                     "only the workloads register and cas-register have the options writes and"
@@ -204,6 +227,20 @@ public final class Workloads {
         return draft.readersAndWriters(
                 draft.kind("list-append", List.of("read", "append"), false, retry),
                 process -> new Operation("append", draft.keys.draw(), draft.fresh()));
+    }
+
+    private static Workload transactions(Draft draft) {
+        var draws =
+                new TransactionDraws(draft.spec.options(), draft.keys, draft.random, draft::fresh);
+        return draft.workload(
+                draft.kind(
+                        draft.spec.options().isolation().label(),
+                        List.of(TxnStep.FUNCTION),
+                        false,
+                        Retry.NEVER),
+                draft.reserve(_ -> draws.reads(), _ -> draws.mixed()),
+                () -> Operation.transactionsThatRead(draft.keys.all()),
+                _ -> List.of());
     }
 
     private static Workload counter(Draft draft) {
@@ -374,6 +411,10 @@ public final class Workloads {
                             random.nextInt(100) < spec.options().readPercent()
                                     ? read.forProcess(process)
                                     : write.forProcess(process);
+            return reserve(read, either);
+        }
+
+        Generator reserve(Draw read, Draw either) {
             return Generators.reserve(
                     concurrency / 3,
                     random.split(),

@@ -229,4 +229,28 @@ final class EtcdClientsTest {
                 .isThrownBy(() -> new EtcdSystem(Path.of("x")).configure(Map.of("reads", "fast")))
                 .withMessageContaining("no option reads=fast; use reads=linearizable");
     }
+
+    @Test
+    void listIsReadInTheOrderOfRevisionsAndSteps() throws Exception {
+        String entry = "{\"key\":\"%s\",\"mod_revision\":\"%d\",\"value\":\"%s\"}";
+        answer =
+                "{\"responses\":[{\"response_put\":{}},{\"response_range\":{\"kvs\":[%s,%s,%s]}}]}"
+                        .formatted(
+                                entry.formatted(
+                                        Gateway.encoded("list/7/1"), 10, Gateway.encoded("10")),
+                                entry.formatted(
+                                        Gateway.encoded("list/7/2"), 10, Gateway.encoded("9")),
+                                entry.formatted(
+                                        Gateway.encoded("list/7/3"), 9, Gateway.encoded("0")));
+        Invocation txn = invocation("txn", Value.parse("[[:append 7 1] [:r 7 nil]]"));
+
+        assertThat(run(txn).value()).isEqualTo(Value.parse("[[:append 7 1] [:r 7 [3 2 1]]]"));
+        assertThat(asked.take())
+                .startsWith("/v3/kv/txn ")
+                .contains(Gateway.encoded("list/7/1"), Gateway.encoded("list/70"));
+
+        answer = "{}";
+        assertThat(run(txn).type()).isEqualTo(Type.INFO);
+        assertThat(run(invocation("txn", Value.parse("[[:r 7 nil]]"))).type()).isEqualTo(Type.FAIL);
+    }
 }

@@ -57,7 +57,12 @@ final class ClientProgramsTest {
         Path script = folder.resolve("client.py");
         Files.writeString(script, CLIENT.replace("PLACEHOLDER", special));
         return new ClientPrograms(
-                Python.program(script), nodes, folder, true, completions::add, remarks::add);
+                Python.program(script),
+                nodes,
+                folder,
+                List.of("read", "write", "cas"),
+                completions::add,
+                remarks::add);
     }
 
     private Completion.Operation run(ClientPrograms clients, String f, long key, int value)

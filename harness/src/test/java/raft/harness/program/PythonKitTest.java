@@ -32,7 +32,7 @@ import socket, time, urllib.request, raftlab
 unused = socket.socket(); unused.bind(("127.0.0.1", 0)); dead = unused.getsockname()
 def act(node, *arguments):
     %s
-raftlab.serve(read=act, write=act)
+raftlab.serve(read=act, write=act, txn=act)
 """
                                 .formatted(body.replace("; ", "\n    ")));
         ProcessBuilder builder =
@@ -46,7 +46,7 @@ raftlab.serve(read=act, write=act)
                 input.write(
 """
 {"src":"c","dest":"a","body":{"type":"init","msg_id":1,"node_id":"a","node_ids":["a"],"address":"127.0.0.1:%d"}}
-{"src":"c","dest":"a","body":{"type":"%s","msg_id":2,"key":0,"value":5,"timeout":%d}}
+{"src":"c","dest":"a","body":{"type":"%s","msg_id":2,"key":0,"value":5,"txn":[["append",1,2],["r",1,null]],"timeout":%d}}
 """
                                 .formatted(
                                         server.getLocalPort(),
@@ -94,5 +94,19 @@ raftlab.serve(read=act, write=act)
     @Test
     void missingFunctionIsNotSupported() throws Exception {
         assertThat(answer("cas", "pass").path("code").asInt()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "[[\"append\",1,2],[\"r\",1,[2]]] | return [[arguments[0][0][2].encode()]]",
+                "[[\"append\",1,2],[\"r\",1,[]]]  | return [None]",
+                "30                                   | raise raftlab.Aborted"
+            })
+    void transactionReturnsOneListForEachRead(String expected, String body) throws Exception {
+        JsonNode answer = answer("txn", body);
+        assertThat(answer.has("txn") ? answer.get("txn") : answer.get("code"))
+                .hasToString(expected);
     }
 }

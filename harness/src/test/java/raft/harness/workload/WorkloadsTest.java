@@ -227,8 +227,8 @@ class WorkloadsTest {
 
     @Test
     void mistakesInOptionsAreNamed() {
-        assertThatThrownBy(() -> Workloads.parse("bank"))
-                .hasMessageStartingWith("unknown workload 'bank'; choose from register, ");
+        assertThatThrownBy(() -> Workloads.parse("shop"))
+                .hasMessageStartingWith("unknown workload 'shop'; choose from register, ");
         assertThatThrownBy(() -> Workloads.parse("set:keys=x"))
                 .hasMessage("the workload's option keys must be a number from 1 to 1000, not 'x'");
         assertThatThrownBy(() -> Workloads.parse("retries:sessions=maybe"))

@@ -25,7 +25,7 @@ public final class Candidates {
     public static final class WorkloadNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Workloads.names().iterator();
+            return Workloads.offered().iterator();
         }
     }
 

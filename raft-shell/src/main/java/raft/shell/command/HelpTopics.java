@@ -39,21 +39,25 @@ public final class HelpTopics {
     public static List<String> workloads() {
         List<String> lines = new ArrayList<>();
         lines.add("Workloads:");
-        for (String name : Workloads.names()) {
+        for (String name : Workloads.offered()) {
             lines.add(String.format("  %-20s%s", name, Workloads.words(name)));
         }
         lines.addAll(
                 List.of(
-                        "With --bin, choose register, cas-register or Maelstrom's echo.",
+                        "With --bin, choose register, cas-register, txn-list-append or echo.",
                         "",
                         "Settings, as in --workload counter:keys=1,hot=80:",
                         "  keys=N       number of keys in use at the same time",
                         "  per-key=N    requests per key before a new key takes its place",
-                        "  writes=N     the same, but counts only writes (register, cas-register)",
-                        "  repeat=on    some keys get only the values 0, 1 and 2 (the same two)",
+                        "  writes=N     the same, but counts only writes (registers, transactions)",
+                        "  repeat=on    some keys get only the values 0, 1 and 2 (registers)",
                         "  reads=N      some clients only read; the others read N % of the time",
                         "  hot=N        percentage of requests that go to the same key",
                         "  burst=MS     send at twice the rate for MS ms, then pause for MS ms",
+                        "  length=N     most steps in a transaction (default: 4)",
+                        "  isolation=L  what transactions must keep: strict-serializable"
+                                + " (default),",
+                        "               serializable, snapshot-isolation or read-committed",
                         "  cas=off      only reads and writes (workload 'register' only)",
                         "  sessions=off do not deduplicate retried requests (workload 'retries'"
                                 + " only)"));

@@ -302,7 +302,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                                 spareCount,
                                 usual.withNetwork(ProgramSettings.PERFECT),
                                 true,
-                                false,
+                                List.of(),
                                 plain ? Needs.NONE : Needs.ALL,
                                 environment,
                                 folder,

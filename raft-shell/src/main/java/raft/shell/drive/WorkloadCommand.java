@@ -105,6 +105,12 @@ public class WorkloadCommand extends Verb {
         if (!refusal.isEmpty()) {
             throw new UsageException(refusal);
         }
+        if (spec.name().equals(Workloads.TRANSACTIONS)) {
+            throw new UsageException(
+                    "the shell checks no transactions; use './raft test --workload "
+                            + spec.name()
+                            + "'");
+        }
         if (!(rate > 0 && rate <= 10_000)) {
             throw new UsageException("--rate must be above 0 and at most 10000, not " + rate);
         }

@@ -7,6 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
+import raft.checker.model.Isolation;
 import raft.harness.files.ShellWords;
 import raft.harness.files.UserText;
 import raft.harness.sim.SimOptions;
@@ -82,16 +83,17 @@ final class MaelstromOptions {
             hidden = true)
     boolean[] ignoredFlags = {};
 
-    /** Ignored, as Maelstrom does for lin-kv and echo. */
+    /** Only for transactions. As in Maelstrom, other workloads ignore it. */
+    @Option(names = "--consistency-models", hidden = true)
+    @Nullable String isolation;
+
+    /** Only for transactions. */
+    @Option(names = "--max-txn-length", hidden = true)
+    @Nullable Integer transactionLength;
+
+    /** Ignored, as Maelstrom does for the workloads that the lab has. */
     @Option(
-            names = {
-                "--consistency-models",
-                "--max-txn-length",
-                "--topology",
-                "--username",
-                "--password",
-                "--ssh-private-key"
-            },
+            names = {"--topology", "--username", "--password", "--ssh-private-key"},
             hidden = true)
     List<String> ignoredValues = new ArrayList<>();
 
@@ -122,6 +124,8 @@ final class MaelstromOptions {
                                 distribution,
                                 keyCount,
                                 writesPerKey,
+                                isolation,
+                                transactionLength,
                                 availability)
                         .anyMatch(Objects::nonNull);
     }
@@ -152,7 +156,7 @@ final class MaelstromOptions {
         return name.equals("lin-kv") ? "register" : name;
     }
 
-    /** Adds the options about keys to a workload. */
+    /** Adds the options about keys and transactions to a workload. */
     String withKeys(String workload) {
         if (workload.startsWith(Workloads.ECHO)) {
             return workload;
@@ -160,6 +164,14 @@ final class MaelstromOptions {
         String more =
                 (keyCount == null ? "" : ",keys=" + keyCount)
                         + (writesPerKey == null ? "" : ",writes=" + writesPerKey);
+        if (workload.startsWith(Workloads.TRANSACTIONS)) {
+            more += transactionLength == null ? "" : ",length=" + transactionLength;
+            try {
+                more += isolation == null ? "" : ",isolation=" + Isolation.parse(isolation).label();
+            } catch (IllegalArgumentException e) {
+                throw new UsageException(String.valueOf(e.getMessage()));
+            }
+        }
         return workload + (workload.contains(":") ? more : more.replaceFirst(",", ":"));
     }
 

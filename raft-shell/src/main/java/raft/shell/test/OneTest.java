@@ -104,7 +104,7 @@ final class OneTest {
                                         simulation,
                                         load.givenFaults != null
                                                 && !load.faults.equals(Storm.LABEL),
-                                        workload.functions().contains("cas"),
+                                        workload.functions(),
                                         Needs.of(choice),
                                         Map.of(),
                                         folder,
@@ -192,7 +192,12 @@ final class OneTest {
         String rule =
                 !results.brokenRules().isEmpty()
                         ? results.brokenRules().getFirst().rule()
-                        : results.explanation() == null ? "" : Rules.LINEARIZABILITY.name();
+                        : results.explanation() == null
+                                ? ""
+                                : (results.anomaly() == null
+                                                ? Rules.LINEARIZABILITY
+                                                : Rules.ISOLATION)
+                                        .name();
         ScenarioFile.write(
                 folder.resolve(ScenarioFile.NAME),
                 load.scenario(simulation, PlanFile.read(folder.resolve("plan.json"), members)),

@@ -15,7 +15,6 @@ import raft.checker.Verdict;
 import raft.checker.history.HistoryEvent;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
-import raft.harness.judge.Rules;
 import raft.harness.run.PlantedBug;
 import raft.harness.sim.Minimiser;
 import raft.harness.sim.NodeCode;
@@ -35,6 +34,7 @@ import raft.harness.sim.travel.Recorded;
 import raft.harness.sim.travel.Reenactment;
 import raft.harness.sim.travel.Story;
 import raft.harness.subject.Simulated;
+import raft.harness.subject.Subjects;
 import raft.harness.workload.Workloads;
 import raft.shell.command.Candidates;
 import raft.shell.command.ExitStatus;
@@ -97,7 +97,7 @@ public final class SimCommand implements Runnable {
     /** Returns the scenario of a seed or of a file. */
     private static Scenario scenario(
             CommandSpec spec, String word, long timeMillis, @Nullable String workload) {
-        checkWorkload(spec, workload);
+        checkWorkload(spec, workload, false);
         if (word.matches("-?[0-9]{1,18}")) {
             return scenario(Long.parseLong(word), timeMillis, workload);
         }
@@ -127,10 +127,17 @@ public final class SimCommand implements Runnable {
                 : Scenario.ofSeed(seed, timeMillis, workload);
     }
 
-    static void checkWorkload(CommandSpec spec, @Nullable String workload) {
+    /**
+     * @param forProgram whether a user's program runs the workload, and not our node
+     */
+    static void checkWorkload(CommandSpec spec, @Nullable String workload, boolean forProgram) {
         try {
             if (workload != null) {
                 Workloads.parse(workload);
+                String refusal = forProgram ? "" : Subjects.whyNotOurNode(workload);
+                if (!refusal.isEmpty()) {
+                    throw new IllegalArgumentException(refusal);
+                }
             }
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
@@ -351,7 +358,7 @@ public final class SimCommand implements Runnable {
                 PrintWriter out, Scenario scenario, Recorded run, NodeCode code) {
             int width = Integer.getInteger("raft.terminal.columns", 80);
             long untilNanos = run.endNanos();
-            if (run.result().judgment().rule().equals(Rules.LINEARIZABILITY)
+            if (run.result().judgment().rule().isOfHistory()
                     && SimRun.check(scenario, run.result().history())
                             instanceof Verdict.Violation violation) {
                 print(out, "");

@@ -200,7 +200,10 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
                     spec.commandLine(),
                     "--time-limit must be between " + secondsMin + "s and 3600s");
         }
-        SimCommand.checkWorkload(spec, programs.isGiven() ? programs.workload(workload) : workload);
+        SimCommand.checkWorkload(
+                spec,
+                programs.isGiven() ? programs.workload(workload) : workload,
+                programs.isGiven());
         if (nodes != 0 && !programs.isGiven()) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -350,7 +353,7 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
 
     private void print(CampaignFolder.Failure failure, CampaignFolder.Parameters parameters) {
         print("seed " + failure.seed() + ": " + failure.scenario());
-        print("  " + failure.what());
+        failure.what().lines().forEach(line -> print("  " + line));
         print(
                 "  repeat it: "
                         + failure.repeat()

@@ -7,6 +7,7 @@ import picocli.CommandLine.Parameters;
 
 import raft.checker.Verdict;
 import raft.checker.history.HistoryEvent;
+import raft.checker.model.Isolation;
 import raft.harness.sim.travel.Moment;
 import raft.harness.sim.travel.Travel;
 import raft.shell.command.DurationOption;
@@ -175,7 +176,10 @@ public final class TravelCommands {
                                                     "no rule is broken; the check of the"
                                                             + " clients' operations ended early: ")
                                     + unknown.reason()
-                            : paint().good("no violation: all operations are linearizable"));
+                            : paint().good(
+                                            "no violation: all operations are "
+                                                    + Isolation.promiseOf(
+                                                            cluster().history().header().model())));
             return 0;
         }
     }

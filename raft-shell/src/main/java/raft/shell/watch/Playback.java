@@ -95,7 +95,9 @@ final class Playback {
                 answer =
                         TextLines.wrap(
                                 "",
-                                failures.getFirst().headline() + ". " + failures.getFirst().words(),
+                                failures.getFirst().headline(run)
+                                        + ". "
+                                        + failures.getFirst().words(),
                                 76);
             }
         } catch (IOException e) {

@@ -10,7 +10,6 @@ import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.cluster.Transition;
-import raft.harness.cluster.UnsupportedException;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
@@ -27,6 +26,7 @@ import raft.harness.program.Message;
 import raft.harness.program.NodeProcess;
 import raft.harness.program.ProcessGuard;
 import raft.harness.program.ProcessStates;
+import raft.harness.program.Services;
 import raft.harness.sim.Keyed;
 import raft.harness.sim.Keyed.Purpose;
 import raft.harness.sim.MessageLog;
@@ -60,9 +60,6 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
      */
     static final String LAB = "lab";
 
-    /** Services of Maelstrom that the lab does not have. */
-    private static final List<String> SERVICES = List.of("lin-kv", "seq-kv", "lww-kv", "lin-tso");
-
     /**
      * Maximum extra delay of the second copy when a fault duplicates a message. Some bugs show only
      * if a copy of an old AppendEntries arrives after newer ones.
@@ -91,6 +88,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     final HardSituations hard = new HardSituations();
     private final Traffic traffic;
     private final Standstill standstill = new Standstill();
+    private final Services services = new Services();
     private final ProcessFaults processFaults = new ProcessFaults(this);
     private final Map<Link, Long> sentCounts = new HashMap<>();
     private final Map<Long, Request> waiting = new TreeMap<>();
@@ -345,7 +343,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         plan(nowNanos() + invocation.timeoutNanos(), new Event.GiveUp(request));
         ask(
                 request,
-                invocation.f().equals("read")
+                invocation.isRead()
                         ? request.node
                         : writeTo.getOrDefault(invocation.node(), request.node));
     }
@@ -407,7 +405,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         // The client sends its later writes to the next node.
         if (answer.another()) {
             ProgramNode next = after(request.node);
-            if (!request.invocation.f().equals("read")) {
+            if (!request.invocation.isRead()) {
                 writeTo.put(request.invocation.node(), next);
             } else if (request.askedCount < nodes.size()) {
                 ask(request, next);
@@ -459,6 +457,24 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         }
     }
 
+    private void serve(ProgramNode from, Message request) {
+        long draw = Keyed.key(settings.seed(), Purpose.SERVICE, from.number, 0, messageCount);
+        Message answer = services.answer(from.name, request, Keyed.part(draw, 1));
+        long delay = delay(Keyed.part(draw, 2));
+        messages.sent(nowNanos(), request.line(), nowNanos());
+        messages.sent(nowNanos(), answer.line(), nowNanos() + delay);
+        // A node may ask a service before it answers init, when it gets no other message yet.
+        int life = from.life;
+        later(
+                delay,
+                new Event.Chore(
+                        () -> {
+                            if (from.life == life && isRunning(from)) {
+                                give(from, answer);
+                            }
+                        }));
+    }
+
     private void route(ProgramNode from, Message message) {
         ProgramNode to = nodesByName.get(message.to());
         if (to != null) {
@@ -467,12 +483,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
             from.state.reported(message.body(), utcMillis());
         } else if (message.to().matches("c\\d+")) {
             replied(from, message);
-        } else if (SERVICES.contains(message.to())) {
-            throw new UnsupportedException(
-                    from
-                            + " sent a message to "
-                            + message.to()
-                            + ": this service is not supported");
+        } else if (services.has(message.to())) {
+            serve(from, message);
         } else {
             broken(from + " sent a message to " + message.to() + ", which does not exist");
         }
@@ -494,7 +506,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         }
         if (request != null) {
             answeredIds.add(id);
-            writtenCount += message.type().matches("write_ok|cas_ok") ? 1 : 0;
+            writtenCount += message.type().matches("write_ok|cas_ok|txn_ok") ? 1 : 0;
             later(clientDelay(request), new Event.Reply(request, id, from.name, message.body()));
         }
     }
@@ -656,7 +668,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
                 if (!request.ended) {
                     // The node may be a leader that is cut off. Send later writes to the next node,
                     // so that they can reach the new leader.
-                    if (!request.invocation.f().equals("read")) {
+                    if (!request.invocation.isRead()) {
                         writeTo.put(request.invocation.node(), after(request.node));
                     }
                     end(request, Ending.TIMED_OUT, null, "", request.node.name);

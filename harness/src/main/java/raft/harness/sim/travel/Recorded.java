@@ -6,7 +6,6 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.faults.ActiveFault;
 import raft.harness.judge.Judgment;
-import raft.harness.judge.Rules;
 import raft.harness.sim.Coverage;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.Scenario;
@@ -47,7 +46,7 @@ public record Recorded(
      * moment.
      */
     public boolean isSeenToFail() {
-        return endedEarly || result.judgment().rule().equals(Rules.LINEARIZABILITY);
+        return endedEarly || result.judgment().rule().isOfHistory();
     }
 
     /** Runs a scenario once and records its decisions. */

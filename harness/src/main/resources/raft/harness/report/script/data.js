@@ -112,7 +112,7 @@ const clock = us => {
 };
 const at = us => (us / 1e6).toFixed(3) + " s";
 // These operations are labelled with their result, all others with their arguments.
-const brings = name => /^(read|get|acquire|dequeue|poll|pop)$/.test(name);
+const brings = name => /^(read|get|acquire|dequeue|poll|pop|txn)$/.test(name);
 const words = (name, k, ok, v) =>
   name +
   (k === null ? "" : " " + show(k)) +

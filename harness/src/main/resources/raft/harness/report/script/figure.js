@@ -76,11 +76,14 @@ function figure() {
         "stroke-dasharray": op.to < 0 ? "5 4" : "none",
       }),
     );
+    // A transaction is too long for a label, so it gets the name that the explanation uses.
     const label =
-      words(op.f, op.key, type === "ok", type === "ok" ? op.end.value : op.value) +
-      (op.to < 0 ? " ?" : "") +
-      "  #" +
-      op.index;
+      op.f === "txn"
+        ? "T" + (op.end ?? op).index + (op.to < 0 ? " ?" : "")
+        : words(op.f, op.key, type === "ok", type === "ok" ? op.end.value : op.value) +
+          (op.to < 0 ? " ?" : "") +
+          "  #" +
+          op.index;
     // A label that is longer than its bar is placed beside it, on the side with more room.
     const fits = label.length * 7.4 < b - a,
       after = fits || b < width / 2;

@@ -1,7 +1,6 @@
 package raft.harness.sim.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -15,7 +14,6 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
-import raft.harness.cluster.UnsupportedException;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
@@ -154,15 +152,6 @@ class RealTimeClusterTest {
             said = String.valueOf(e.getMessage()); // The program failed before it answered init.
         }
         assertThat(said).startsWith(sentence).hasLineCount(1);
-    }
-
-    @Test
-    void aServiceOfMaelstromIsNotSupported() throws Exception {
-        RealTimeCluster cluster = start("uses_service", "n1");
-
-        assertThatThrownBy(() -> provoke(cluster))
-                .isInstanceOf(UnsupportedException.class)
-                .hasMessage("n1 sent a message to lin-kv: this service is not supported");
     }
 
     @ParameterizedTest
