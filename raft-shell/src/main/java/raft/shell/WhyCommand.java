@@ -16,6 +16,8 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Reading;
+import raft.checker.model.Isolation;
+import raft.checker.txn.Anomaly;
 import raft.harness.files.FileTools;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
@@ -138,7 +140,7 @@ public final class WhyCommand implements Callable<Integer> {
         // Only the check shows how to read another tool's file, so it comes first.
         HistoryCheck.Result checked = Files.isDirectory(found) ? null : check(found);
         if (checked != null && !(checked.verdict() instanceof Verdict.Violation)) {
-            return nothing(checked.verdict());
+            return nothing(checked);
         }
         Reading reading = checked == null ? Reading.PLAIN : checked.meaning().reading();
         try (HistoryIndex history = histories.open(name, reading)) {
@@ -152,7 +154,7 @@ public final class WhyCommand implements Callable<Integer> {
                 checked = checked == null ? check(found) : checked;
                 Verdict verdict = checked.verdict();
                 if (failures.isEmpty() && !(verdict instanceof Verdict.Violation)) {
-                    return nothing(verdict);
+                    return nothing(checked);
                 }
                 switch (verdict) {
                     case Verdict.Valid ignored -> {}
@@ -308,14 +310,17 @@ public final class WhyCommand implements Callable<Integer> {
         return model != null || meaningOptions.isGiven();
     }
 
-    private int nothing(Verdict verdict) {
+    private int nothing(HistoryCheck.Result checked) {
+        Verdict verdict = checked.verdict();
         return verdict instanceof Verdict.Unknown unknown
                 ? nothing(Outcome.UNKNOWN, unknown.reason())
                 : nothing(
                         Outcome.VALID,
                         "all "
                                 + verdict.operationCount()
-                                + " operations are linearizable, so there is nothing to explain");
+                                + " operations are "
+                                + Isolation.promiseOf(checked.model())
+                                + ", so there is nothing to explain");
     }
 
     private int nothing(Outcome outcome, String words) {
@@ -346,6 +351,9 @@ public final class WhyCommand implements Callable<Integer> {
                         : why.events().stream()
                                 .map(e -> JsonMapper.shared().readTree(HistoryWriter.line(e)))
                                 .toList());
+        if (why != null && why.anomaly() != null) {
+            object.put("anomaly", why.anomaly());
+        }
         object.put("reasons", files.texts("reasons"));
         object.put("situation", context.situation());
         object.put("surroundings", context.surroundings());
@@ -384,10 +392,18 @@ public final class WhyCommand implements Callable<Integer> {
         out.println("The operations that matter:");
         OperationsPicture.draw(why.events(), width).forEach(out::println);
         out.println();
-        List<HistoryEvent> events = why.events();
-        events.stream()
-                .limit(EVENTS_SHOWN)
-                .forEach(e -> out.println(TextLines.fit(EventLine.of(e), width)));
+        List<HistoryEvent> events = why.anomaly() == null ? why.events() : why.lastEvents();
+        for (HistoryEvent event : events.subList(0, Math.min(EVENTS_SHOWN, events.size()))) {
+            if (why.anomaly() == null) {
+                out.println(TextLines.fit(EventLine.of(event), width));
+            } else {
+                TextLines.wrap(
+                                "  ",
+                                Anomaly.Party.nameOf(event.index()) + ": " + event.shownValue(),
+                                width)
+                        .forEach(out::println);
+            }
+        }
         if (events.size() > EVENTS_SHOWN) {
             out.println("  … and " + (events.size() - EVENTS_SHOWN) + " more events");
         }
@@ -466,7 +482,7 @@ public final class WhyCommand implements Callable<Integer> {
         if (folder != null) {
             Files.createDirectories(folder);
         }
-        HistoryWriter.write(file, new History(header, why.events()));
+        HistoryWriter.write(file, new History(header, why.standingAlone()));
         StringBuilder words = new StringBuilder();
         words.append("# ").append(Path.of(prefix).getFileName()).append("\n\n");
         words.append(why.summary()).append("\n\n## Its events\n\n```\n");

@@ -270,7 +270,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void readsTransactionsOfOneOperationAndSaysWhatToDoWithOthers() throws IOException {
+    void readsTransactionsOfOneStepAsPlainOperations() throws IOException {
         String one =
                 """
                 {:type :invoke, :f :txn, :value [[:append 7 1]], :process 0, :time 1, :index 0}
@@ -281,11 +281,6 @@ final class CheckCommandTest {
         assertThat(check(file("list.edn", one.formatted("[1]")))).isZero();
         assertThat(check(file("stale.edn", one.formatted("[]")))).isEqualTo(1);
         assertThat(out.toString()).contains("Key 7: the read by process 1 (event 2) returned []");
-        String two = one.formatted("[1]").replace("[[:r 7 nil]]", "[[:r 7 nil] [:r 8 nil]]");
-        assertThat(check(file("many.edn", two))).isEqualTo(254);
-        assertThat(err.toString())
-                .contains("many.edn:3:1: ")
-                .contains(":max-txn-length 1', or check transactions with Elle");
     }
 
     @Test

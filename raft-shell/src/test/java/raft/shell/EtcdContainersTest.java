@@ -7,6 +7,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.checker.Budget;
+import raft.checker.Checker;
+import raft.checker.Verdict;
+import raft.checker.history.History;
+import raft.checker.history.HistoryReader;
+import raft.checker.model.Isolation;
+
 import tools.jackson.databind.JsonNode;
 
 import java.nio.file.Path;
@@ -42,5 +49,18 @@ final class EtcdContainersTest {
         assertThat(results.get("verdict").asString()).isEqualTo("violation");
         assertThat(results.get("explanation").asString()).contains("read").contains("returned");
         assertThat(results.get("repeat").asString()).contains("--system etcd:reads=serializable");
+    }
+
+    @Test
+    void transactionsWithSerializableReadsAreSerializableButNotStrictly() throws Exception {
+        String options =
+                "--system etcd:reads=serializable --workload txn-list-append --nodes 3 --faults"
+                        + " partition --seed 4 --time-limit 10s --rate 200 --concurrency 10";
+        JsonNode results = CommandRun.results(folder, 1, options);
+        assertThat(results.at("/anomaly/name").asString()).endsWith("-realtime");
+        History history =
+                HistoryReader.read(Path.of(results.get("run").asString(), "history.jsonl"));
+        assertThat(Checker.check(history, Isolation.SERIALIZABLE.model(), Budget.DEFAULT))
+                .isInstanceOf(Verdict.Valid.class);
     }
 }

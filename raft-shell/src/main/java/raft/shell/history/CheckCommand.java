@@ -16,8 +16,11 @@ import raft.checker.ExplanationText;
 import raft.checker.Verdict;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryWriter;
+import raft.checker.model.Isolation;
 import raft.checker.model.Model;
+import raft.checker.model.Models;
 import raft.harness.judge.Outcome;
+import raft.harness.report.Results;
 import raft.harness.report.RunList;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
@@ -57,7 +60,7 @@ import java.util.stream.Collectors;
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
-        header = "Check recorded histories for linearizability",
+        header = "Check recorded histories for linearizability or isolation",
         description =
                 "Check recorded histories for linearizability. Default: the latest run; inside the"
                         + " shell, its running cluster.",
@@ -65,6 +68,7 @@ import java.util.stream.Collectors;
             "Reads JSON Lines and the files of Jepsen, Porcupine and etcd's tests, also gzipped.",
             "Examples:",
             "  ./raft check --model cas-register *.edn",
+            "  ./raft check --model snapshot-isolation transactions.edn",
             "  ./raft check --model my.pkg.MyModel --model-path my-models.jar history.jsonl"
         })
 public final class CheckCommand implements Callable<Integer>, InSession {
@@ -94,6 +98,13 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             paramLabel = "JAR",
             description = "jar or folder with your own model class")
     private @Nullable String modelPath;
+
+    @Option(
+            names = "--consistency-models",
+            paramLabel = "LEVEL",
+            hidden = true,
+            description = "elle-cli's name for the level of transactions")
+    private @Nullable String levelName;
 
     @Mixin private MeaningOptions meaningOptions = new MeaningOptions();
 
@@ -158,12 +169,21 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         }
         var budget = new Budget(timeout, memoryBytes);
         Model model = null;
-        if (modelName != null) {
-            try {
+        try {
+            if (modelName != null) {
                 model = ModelLoader.load(modelName, modelPath == null ? "" : modelPath);
-            } catch (IllegalArgumentException e) {
-                throw usage(String.valueOf(e.getMessage()));
             }
+            if (levelName != null
+                    && model != null
+                    && !model.equals(Models.LIST_APPEND)
+                    && Isolation.of(model) == null) {
+                throw usage(
+                        "--consistency-models is for transactions on lists, not for "
+                                + model.name());
+            }
+            model = levelName == null ? model : Isolation.parse(levelName).model();
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
         }
         Meaning meaning = meaningOptions.meaning(model);
         PrintWriter out = spec.commandLine().getOut();
@@ -367,6 +387,10 @@ public final class CheckCommand implements Callable<Integer>, InSession {
                 object.put("verdict", Outcome.VIOLATION.label());
                 object.put("explanation", violation.explanation().summary());
                 object.put("events", lines(violation.explanation().events()));
+                Results.AnomalyResult anomaly = Results.AnomalyResult.of(violation.explanation());
+                if (anomaly != null) {
+                    object.put("anomaly", anomaly);
+                }
                 Verdict.DeadEnd end = violation.explanation().deadEnd();
                 if (end != null) {
                     object.put("deadEnd", deadEnd(end));

@@ -13,7 +13,10 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryFile;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryHeader;
+import raft.checker.history.OtherTransactions;
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
+import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 
@@ -23,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -54,6 +58,7 @@ public final class HistoryCheck {
     private final Checker.Progress progress;
     private final long startNanos = System.nanoTime();
     private boolean tooLarge;
+    private boolean transactions;
     private Meaning meant;
     private long seed;
     private @Nullable Guess guess;
@@ -158,6 +163,11 @@ public final class HistoryCheck {
         if (linearization) {
             return inMemory(format, fits, true);
         }
+        if (hasTransactions(format)) {
+            // The checker keeps transactions in a small form of its own, so their events need no
+            // memory.
+            return streamed();
+        }
         long wanted = Math.min(fits, budget.memoryBytes() * EVENTS_PER_SEARCH_BYTE);
         Result whole = inMemory(format, wanted, false);
         if (!tooLarge) {
@@ -170,6 +180,19 @@ public final class HistoryCheck {
         }
         Result again = inMemory(format, fits, false);
         return tooLarge ? streamed : again;
+    }
+
+    private boolean hasTransactions(HistoryFormat format) throws IOException {
+        if (asked.reading().ownModel()) {
+            return false;
+        }
+        try (var source = new HistoryFile(file, format, asked.reading())) {
+            transactions =
+                    source.beginsWithTransactions(unpacked -> watch(unpacked, Long.MAX_VALUE));
+        } catch (Stopped e) {
+            return false;
+        }
+        return transactions || (asked.model() != null && Isolation.of(asked.model()) != null);
     }
 
     /**
@@ -258,8 +281,13 @@ public final class HistoryCheck {
             // Any model will do for a history without operations.
             return Models.CAS_REGISTER;
         }
-        if (model != null && Models.functions(model).containsAll(functions)) {
+        if (model != null
+                && (Isolation.of(model) != null
+                        || Models.functions(model).containsAll(functions))) {
             return model;
+        }
+        if (functions.contains("transfer")) {
+            throw new IllegalArgumentException(OtherTransactions.BANK.refusal());
         }
         throw new IllegalArgumentException(
                 guess == null
@@ -295,7 +323,13 @@ public final class HistoryCheck {
                             (sink, watch) -> source.stream(warned(sink), watch),
                             header -> {
                                 guess = source.guess();
-                                return model(header, UnaryOperator.identity());
+                                return model(
+                                        header,
+                                        named ->
+                                                transactions && named.equals(Models.LIST_APPEND)
+                                                        ? Models.narrowest(
+                                                                named, Set.of(TxnStep.FUNCTION))
+                                                        : named);
                             },
                             new Budget(left(), budget.memoryBytes()),
                             progress);

@@ -201,6 +201,8 @@ final class ImportCommand implements Callable<Integer> {
                 why == null ? null : why.summary(),
                 why == null ? null : why.events().stream().map(EventLine::of).toList(),
                 Results.wrongAnswer(why),
+                Results.isolation(checked.model()),
+                Results.AnomalyResult.of(why),
                 verdict instanceof Verdict.Unknown unknown ? List.of(unknown.reason()) : List.of(),
                 List.of(),
                 outcome.label(),

@@ -8,6 +8,7 @@ import raft.checker.history.Assumption;
 import raft.checker.history.Guess;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.Value;
+import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.harness.files.ShellWords;
@@ -180,6 +181,12 @@ public final class Interpretation {
         Guess guess = check.guess();
         if (guess == null) {
             return sentences;
+        }
+        if (why.anomaly() != null
+                && (asked.model() == null || Isolation.of(asked.model()) == null)) {
+            sentences.add(
+                    "The store is assumed to be strictly serializable. If it promises less, add"
+                            + " --model serializable, snapshot-isolation or read-committed.");
         }
         if (format.isJepsen()
                 && model != null

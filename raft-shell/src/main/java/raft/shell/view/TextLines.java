@@ -16,6 +16,12 @@ public final class TextLines {
      * @param width maximum length of a line with its indent; values below 20 count as 20
      */
     public static List<String> wrap(String indent, String text, int width) {
+        if (text.strip().contains("\n")) {
+            return text.strip()
+                    .lines()
+                    .flatMap(line -> wrap(indent, line, width).stream())
+                    .toList();
+        }
         int most = Math.max(NARROWEST, width);
         List<String> lines = new ArrayList<>();
         String before = indent;

@@ -1,0 +1,236 @@
+package raft.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import raft.checker.history.HistoryFormat;
+import raft.checker.history.HistoryReader;
+import raft.checker.history.TxnStep;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Transactions on lists, from a file or a program to the explanation and the report. */
+@Timeout(300)
+final class TransactionsTest {
+
+    private static final String WRITE_SKEW =
+            """
+            {:type :invoke, :f :txn, :value [[:r :x nil] [:append :y 1]], :process 0, :time 1000}
+            {:type :invoke, :f :txn, :value [[:r :y nil] [:append :x 1]], :process 1, :time 2000}
+            {:type :info, :f :start-partition, :value nil, :process :nemesis, :time 2500}
+            {:type :ok, :f :txn, :value [[:r :x nil] [:append :y 1]], :process 0, :time 3000}
+            {:type :ok, :f :txn, :value [[:r :y []] [:append :x 1]], :process 1, :time 4000}
+            """;
+
+    private static final String TRANSACT =
+            """
+            def transact(self, op):
+                    for step in op["txn"]:
+                        if step[0] == "append":
+                            self.values[step[1]] = self.values.get(step[1], []) + [step[2]]
+                        yield step if step[0] == "append" else ["r", step[1], self.values.get(step[1])]
+
+                def execute(self, op):
+                    return {"type": "txn_ok", "txn": list(self.transact(op))}
+            """;
+
+    private static final String LOCAL_READS =
+            """
+            if kind == "txn" and all(step[0] == "r" for step in body["txn"]):
+                        return self.send(source, in_reply_to=body["msg_id"], **self.execute(body))
+                    if kind == "txn":\
+            """;
+
+    @TempDir private Path folder;
+
+    private Path file(String name, String text) throws IOException {
+        Path file = Files.writeString(folder.resolve(name), text);
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private Commands.Ended run(int status, String line) {
+        Commands.Ended ended = new Commands(folder).run(line.split(" ", -1));
+        assertThat(ended.status()).as("%s%n%s", ended.err(), ended.out()).isEqualTo(status);
+        return ended;
+    }
+
+    private static String check(int status, String line) {
+        var out = new StringWriter();
+        assertThat(Commands.execute(out, out, ("check " + line).split(" ", -1)))
+                .as("%s", out)
+                .isEqualTo(status);
+        return out.toString();
+    }
+
+    /** Returns the example's Raft with transactions. */
+    private Path raft(String dispatch) throws IOException {
+        String source = Files.readString(Path.of("../examples/raft.py"));
+        return file(
+                "txn.py",
+                source.replace("if kind in (\"read\", \"write\", \"cas\"):", dispatch)
+                        .replace("def execute(self, op):\n", TRANSACT));
+    }
+
+    @Test
+    void fileIsCheckedAtTheLevelThatTheUserNames() throws IOException {
+        Path file = file("skew.edn", WRITE_SKEW);
+
+        assertThat(check(1, file.toString()))
+                .contains("strict-serializable", "Write skew (G2-item)", "assumed to be strictly");
+        assertThat(check(1, "--model serializable " + file)).doesNotContain("assumed");
+        check(0, "--model snapshot-isolation " + file);
+        check(0, "--model list-append --consistency-models read-committed " + file);
+        check(1, "--model list-append " + file);
+        assertThat(check(254, "--consistency-models cursor-stability " + file))
+                .contains("choose from read-committed");
+        JsonNode anomaly = JsonMapper.shared().readTree(check(1, "-o json " + file)).get("anomaly");
+        assertThat(anomaly.get("name").asString()).isEqualTo("G2-item");
+        assertThat(anomaly.get("cycle").findValuesAsString("dependency"))
+                .containsExactly("rw", "rw");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JEPSEN_JSON", "JSON_LINES", "JEPSEN_LOG"})
+    void otherFormatsGetTheSameVerdict(HistoryFormat format) throws IOException {
+        Path copy = folder.resolve("copy");
+        HistoryFormat.write(
+                copy, format, HistoryFormat.read(file("skew.edn", WRITE_SKEW), warning -> {}));
+
+        assertThat(check(1, copy.toString())).contains("Write skew (G2-item)");
+    }
+
+    @Test
+    void transactionAfterManySingleStepsIsNotMissed() throws IOException {
+        var text = new StringBuilder();
+        for (int i = 0; i < 500; i++) {
+            text.append(
+                    "{:type :invoke, :value [[:append 0 %d]]}%n{:type :ok, :value [[:append 0 %<d]]}%n"
+                            .formatted(i));
+        }
+
+        assertThat(
+                        check(
+                                1,
+                                file("late.edn", text + WRITE_SKEW.replaceAll(", :time \\d+", ""))
+                                        .toString()))
+                .contains("502 operations", "Write skew");
+    }
+
+    @Test
+    void otherKindsAreRefusedByName() throws IOException {
+        Path registers = file("registers.edn", WRITE_SKEW.replace(":append", ":w"));
+        Path bank =
+                file(
+                        "bank.edn",
+                        "{:type :invoke, :f :transfer, :value {:from 1, :to 2, :amount 3}, :process"
+                                + " 0}");
+
+        assertThat(check(254, registers.toString())).contains("rw-register");
+        assertThat(check(254, bank.toString())).contains("accounts (bank)");
+        assertThat(check(254, "--model bank " + bank)).contains("accounts (bank)");
+        assertThat(run(254, "test --cluster sim -w txn-rw-register").err())
+                .contains("transactions on registers");
+        assertThat(run(254, "test --cluster sim -w txn-list-append").err())
+                .contains("our own node has no transactions");
+        assertThat(run(254, "sim run -w txn-list-append").err())
+                .contains("our own node has no transactions");
+    }
+
+    @Test
+    void correctRaftIsStrictlySerializable() throws IOException {
+        String out =
+                run(
+                                0,
+                                "test -w txn-list-append --seed 1 --time-limit 20 --max-txn-length"
+                                        + " 6 --bin "
+                                        + raft("if kind == \"txn\":"))
+                        .out();
+
+        assertThat(out).contains("operations are strictly serializable");
+        assertThat(
+                        HistoryReader.read(folder.resolve("latest/history.jsonl")).events().stream()
+                                .filter(event -> event.f().equals("txn"))
+                                .mapToInt(event -> TxnStep.of(event.value()).size())
+                                .max())
+                .hasValue(6);
+    }
+
+    @Test
+    void staleReadsAreExplainedWithTheirCycleAndTheFaults() throws IOException {
+        String test =
+                "test -w txn-list-append --seed 1 --time-limit 20 --faults partition --bin "
+                        + raft(LOCAL_READS);
+        assertThat(run(0, test + " --consistency-models serializable").out())
+                .contains("operations are serializable");
+
+        assertThat(run(1, test).out())
+                .contains(
+                        "Why the history is not strictly serializable:",
+                        "Stale read (G-single-realtime)");
+
+        Path saved = folder.resolve("saved");
+        assertThat(run(1, "why latest --save " + saved).out())
+                .containsPattern("T\\d+ before T\\d+: T\\d+ read key")
+                .contains("What the cluster was doing:");
+        assertThat(check(1, saved + ".jsonl")).contains("Stale read (G-single-realtime)");
+        assertThat(folder.resolve("latest/report.html"))
+                .content()
+                .contains(
+                        "The history is not strictly serializable",
+                        "The cycle",
+                        "did not see (rw)",
+                        "ended before (rt)");
+    }
+
+    @Test
+    void programCanBuildOnAServiceThatItAsksBeforeItAnswersInit() throws IOException {
+        Path program =
+                file(
+                        "on_service.py",
+                        """
+                        #!/usr/bin/env python3
+                        import json, sys
+                        waiting = []
+                        def send(dest, **body):
+                            print(json.dumps({"src": message["dest"], "dest": dest, "body": body}), flush=True)
+                        def ask(**body):
+                            send("lin-kv", msg_id=1, key="all", **body)
+                            while (answer := json.loads(input()))["src"] != "lin-kv":
+                                waiting.append(answer)
+                            return answer["body"]
+                        while True:
+                            message = waiting.pop(0) if waiting else json.loads(sys.stdin.readline() or sys.exit())
+                            body = message["body"]
+                            old = ask(type="read").get("value", {})
+                            new = dict(old)
+                            for step in body.get("txn", []):
+                                if step[0] == "r":
+                                    step[2] = new.get(str(step[1]))
+                                else:
+                                    new[str(step[1])] = new.get(str(step[1]), []) + [step[2]]
+                            done = ask(type="cas", to=new, create_if_not_exists=True, **{"from": old})["type"] == "cas_ok" or "txn" not in body
+                            send(message["src"], in_reply_to=body["msg_id"], type=body["type"] + "_ok" if done else "error", code=30, txn=body.get("txn"))
+                        """);
+
+        assertThat(
+                        run(
+                                        0,
+                                        "test -w txn-list-append --node-count 2 --faults none"
+                                                + " --time-limit 3 --rate 50 --bin "
+                                                + program)
+                                .out())
+                .contains("operations are strictly serializable");
+    }
+}
