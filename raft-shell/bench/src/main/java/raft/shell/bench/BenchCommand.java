@@ -32,7 +32,8 @@ import java.util.concurrent.Callable;
             ProgramBenchCommand.class,
             ShellBench.class,
             SimBench.class,
-            StartBench.class
+            StartBench.class,
+            TransactionBench.class
         },
         footer = {"Example: raft dev bench node --quick"})
 final class BenchCommand implements Runnable {
@@ -45,7 +46,7 @@ final class BenchCommand implements Runnable {
         throw new ParameterException(
                 spec.commandLine(),
                 "choose what to measure: checker, harness, history, launcher, mistakes, node,"
-                        + " program, shell or sim");
+                        + " program, shell, sim or transactions");
     }
 
     /** {@code ./raft dev bench harness}. */

@@ -53,12 +53,28 @@ final class Processes {
 
     /** Returns the resident memory of a process, or -1 if there is no /proc. */
     static long residentBytes(Process process) throws IOException {
+        return statusBytes(process, "VmRSS:");
+    }
+
+    /**
+     * Returns the most memory that a process has had resident, or -1 if it has ended or there is no
+     * /proc.
+     */
+    static long peakResidentBytes(Process process) {
+        try {
+            return statusBytes(process, "VmHWM:");
+        } catch (IOException e) {
+            return -1;
+        }
+    }
+
+    private static long statusBytes(Process process, String field) throws IOException {
         Path status = Path.of("/proc", "" + process.pid(), "status");
         if (!Files.exists(status)) {
             return -1;
         }
         for (String line : Files.readAllLines(status)) {
-            if (line.startsWith("VmRSS:")) {
+            if (line.startsWith(field)) {
                 return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
             }
         }

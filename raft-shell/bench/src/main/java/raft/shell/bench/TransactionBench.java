@@ -1,0 +1,128 @@
+package raft.shell.bench;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import raft.harness.files.FileTools;
+import raft.shell.command.ExitStatus;
+import raft.shell.command.Home;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * {@code ./raft dev bench transactions}: time and memory of {@code ./raft check}, from its start to
+ * its exit.
+ */
+@Command(
+        name = "transactions",
+        header = "Measure the check of transactions",
+        mixinStandardHelpOptions = true,
+        description =
+                "Check EDN files with 100,000 and 1,000,000 transactions for strict"
+                        + " serializability. Each round checks all files in turn.",
+        footer = {"Example: raft dev bench transactions --quick"})
+final class TransactionBench implements Callable<Integer> {
+
+    private static final long POLL_MILLIS = 20;
+
+    @Option(
+            names = "--quick",
+            description = "a tenth of the transactions, and one round instead of five")
+    boolean quick;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    private record Input(String name, int count, boolean stale) {}
+
+    private final Map<String, List<Double>> seconds = new LinkedHashMap<>();
+    private final Map<String, List<Double>> megabytes = new LinkedHashMap<>();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        int count = quick ? 100_000 : 1_000_000;
+        List<Input> inputs =
+                List.of(
+                        new Input("tenth", count / 10, false),
+                        new Input("valid", count, false),
+                        new Input("stale", count, true));
+        Path folder = Files.createTempDirectory("raft-bench");
+        try {
+            for (Input input : inputs) {
+                TransactionHistory.write(folder.resolve(input.name), input.count, input.stale);
+            }
+            for (int round = 0; round < (quick ? 1 : 5); round++) {
+                for (Input input : inputs) {
+                    check(folder.resolve(input.name), input);
+                }
+            }
+        } finally {
+            FileTools.deleteTree(folder);
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        Map<String, Double> time = Medians.of(seconds);
+        Map<String, Double> memory = Medians.of(megabytes);
+        for (Input input : inputs) {
+            out.printf(
+                    Locale.ROOT,
+                    "%,9d transactions, %-14s %5.1f s %,6.0f MB%n",
+                    input.count,
+                    input.stale ? "one stale read" : "valid",
+                    time.get(input.name),
+                    memory.get(input.name));
+        }
+        out.printf(
+                Locale.ROOT,
+                "ten times the history: %.1f times the time, %.1f times the memory%n",
+                ratio(time),
+                ratio(memory));
+        out.println(
+                JsonMapper.shared()
+                        .writeValueAsString(Map.of("seconds", time, "megabytes", memory)));
+        out.flush();
+        return 0;
+    }
+
+    private static double ratio(Map<String, Double> medians) {
+        return medians.getOrDefault("valid", 0.0) / medians.getOrDefault("tenth", 0.0);
+    }
+
+    private void check(Path file, Input input) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        Process check =
+                new ProcessBuilder(
+                                Home.folder().resolve("raft").toString(), "check", file.toString())
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        double peak = 0;
+        while (!check.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            peak = Math.max(peak, Processes.peakResidentBytes(check) / 1e6);
+        }
+        if (check.exitValue() != (input.stale ? ExitStatus.VIOLATION : ExitStatus.VALID)) {
+            throw new IOException(
+                    "the check of the history '"
+                            + input.name
+                            + "' ended with status "
+                            + check.exitValue());
+        }
+        seconds.computeIfAbsent(input.name, _ -> new ArrayList<>())
+                .add((System.nanoTime() - start) / 1e9);
+        megabytes.computeIfAbsent(input.name, _ -> new ArrayList<>()).add(peak);
+    }
+}
