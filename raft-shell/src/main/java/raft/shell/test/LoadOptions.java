@@ -87,7 +87,7 @@ final class LoadOptions {
             paramLabel = "N",
             description =
                     "total requests per second (default: 200; 100 if faults are used with"
-                            + " --system, --image or --compose)")
+                            + " --system, --image or --compose, or for a storm in real time)")
     double rate;
 
     @Option(
@@ -97,7 +97,7 @@ final class LoadOptions {
             converter = MaelstromOptions.Concurrency.Reader.class,
             description =
                     "number of clients; 2n means two per node (default: 10; 20 if faults are used"
-                            + " with --system, --image or --compose)")
+                            + " with --system, --image or --compose; 40 for a storm in real time)")
     MaelstromOptions.Concurrency clients = new MaelstromOptions.Concurrency(10, false);
 
     // The default is short on purpose. A write hangs if its leader is cut off. To expose a stale
