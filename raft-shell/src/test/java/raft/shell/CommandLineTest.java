@@ -34,7 +34,7 @@ final class CommandLineTest {
                 "test --rate -1 | --rate must be positive",
                 "test --rate NaN | --rate must be positive",
                 "test --concurrency 0 | --concurrency must be between 1 and 1000",
-                "test --workload bank | unknown workload 'bank'",
+                "test --workload shop | unknown workload 'shop'",
                 "test --workload set:keys | a workload's option is NAME=VALUE, not 'keys'",
                 "test --workload set:hot=101 | option hot must be a number from 0 to 100, not"
                         + " '101'",

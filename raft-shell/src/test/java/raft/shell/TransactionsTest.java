@@ -129,6 +129,15 @@ final class TransactionsTest {
     }
 
     @Test
+    void missingAnswerIsNotTakenForEmptyLists() throws IOException {
+        Path file =
+                file("mute.edn", WRITE_SKEW.replace(":value [[:r :y []] [:append :x 1]], ", ""));
+
+        assertThat(check(254, file.toString()))
+                .contains("mute.edn:5:1: this transaction succeeded, but has no value");
+    }
+
+    @Test
     void otherKindsAreRefusedByName() throws IOException {
         Path registers = file("registers.edn", WRITE_SKEW.replace(":append", ":w"));
         Path bank =

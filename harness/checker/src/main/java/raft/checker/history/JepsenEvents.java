@@ -173,6 +173,16 @@ final class JepsenEvents {
     private Value completed(Cursor in, int at, Raw raw, @Nullable Value asked)
             throws HistoryFormatException {
         Value given = raw.value();
+        if (given == null
+                && raw.type() == Type.OK
+                && isTransaction(asked)
+                && Json.elements(asked).stream()
+                        .anyMatch(step -> TxnStep.function(step).equals("read"))) {
+            throw in.errorAt(
+                    at,
+                    "this transaction succeeded, but has no value; record its steps with the lists"
+                            + " that it read");
+        }
         if (given == null || (raw.type() != Type.OK && asked != null)) {
             return Objects.requireNonNullElse(asked, Value.NIL);
         }

@@ -26,11 +26,26 @@ final class Sentences {
     }
 
     Anomaly unknownElement(int read, int position) {
+        Value element = txns.list(read).get(position);
+        String digits = Value.plain(element).replaceFirst("\\.0$", "");
+        boolean retyped =
+                element instanceof Value.Text
+                        && digits.matches("\\d{1,18}")
+                        && txns.appendOf(
+                                        txns.key(read),
+                                        txns.lists().element(Value.of(Long.parseLong(digits))))
+                                != Transactions.NONE;
         return direct(
                 Kind.UNKNOWN_ELEMENT,
-                "Unknown element: %s, but no transaction appended %s to this key."
+                "Unknown element: %s, but no transaction appended %s to this key%s."
                         .formatted(
-                                read(read, position), Value.shown(txns.list(read).get(position))),
+                                read(read, position),
+                                Value.shown(element),
+                                retyped
+                                        ? "; one appended the number "
+                                                + digits
+                                                + ", so the client may have changed its type"
+                                        : ""),
                 read);
     }
 

@@ -199,4 +199,12 @@ class TransactionCheckerTest {
         assertThat(why(Isolation.READ_COMMITTED).summary())
                 .contains("[…, 3, 4, 5, 6, 7, 8, 9, …, 18, 19, 20, 6], with 6 twice");
     }
+
+    @Test
+    void numberThatComesBackAsTextPointsAtTheClient() {
+        serial("[:append 0 7]", "[:r 0 [\"7\"]]");
+
+        assertThat(why(Isolation.READ_COMMITTED).summary())
+                .contains("one appended the number 7, so the client may");
+    }
 }
