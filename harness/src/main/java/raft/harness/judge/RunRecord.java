@@ -17,7 +17,9 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -153,6 +155,10 @@ public final class RunRecord {
     private final Map<String, Long> workloadCounts = new TreeMap<>();
     private final Map<String, Long> errors = new TreeMap<>();
     private final Map<String, Long> timeoutCounts = new TreeMap<>();
+
+    /** The operations that a node said it does not support. A store needs no cas. */
+    private final Set<String> unsupported = new TreeSet<>();
+
     private final Silences silences = new Silences();
     private final Map<Long, FaultRecord> faults = new LinkedHashMap<>();
 
@@ -188,6 +194,9 @@ public final class RunRecord {
     public void completed(HistoryEvent event, HistoryEvent invocation) {
         countOne(event.f(), event.type());
         silences.completed(event, invocation);
+        if (Outcomes.Ending.NOT_SUPPORTED.isIn(event.error()) && !event.f().equals("cas")) {
+            unsupported.add(event.f());
+        }
         if (Outcomes.isTimeout(event.error())) {
             timeoutCounts.merge(event.f(), 1L, Long::sum);
         }
@@ -477,10 +486,19 @@ public final class RunRecord {
         return finalReadsDone;
     }
 
-    /** Returns a violation if the cluster was stuck, between two faults or in the final phase. */
+    /**
+     * Returns a violation if the cluster was stuck, between two faults or in the final phase. A
+     * cluster that does not have the workload's operations is not stuck.
+     */
     public Judgment liveness() {
         if (stuckNanos == 0) {
             return Judgment.VALID;
+        }
+        if (firstOkNanos < 0 && !unsupported.isEmpty()) {
+            return Judgment.error(
+                    "no operation succeeded, and the nodes do not support "
+                            + String.join(" and ", unsupported)
+                            + "; choose another --workload");
         }
         String progress =
                 finalReadsWanted < 0

@@ -45,6 +45,10 @@ public final class Campaign {
 
     private long seedCount;
     private long failureCount;
+
+    /** Why the runs cannot test anything, or null. */
+    private volatile @Nullable String error;
+
     private final List<Long> unknownSeeds = new ArrayList<>();
     private double simulatedSeconds;
     private @Nullable Coverage coverage;
@@ -169,6 +173,9 @@ public final class Campaign {
                 throw e;
             }
         }
+        if (campaign.error != null) {
+            throw new IllegalStateException(campaign.error);
+        }
         return campaign.totals();
     }
 
@@ -226,6 +233,9 @@ public final class Campaign {
             }
         } else if (result.judgment().outcome() == Outcome.UNKNOWN) {
             unknownSeeds.add(seed);
+        } else if (result.judgment().outcome() == Outcome.ERROR) {
+            error = result.judgment().words();
+            nextSeed.set(lastSeed + 1);
         }
     }
 

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.files.FileTools;
 import raft.harness.judge.Judgment;
+import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.program.Abilities;
@@ -183,7 +184,7 @@ public final class Course {
         Scenario scenario = runs.scenario(seed, chapter, RUN_MILLIS);
         Judgment judgment = SimRun.run(scenario, runs.code(), null).judgment();
         boolean counts = chapter != Chapter.ELECTIONS || !isForLater(judgment.rule());
-        return judgment.isViolation() && counts
+        return (judgment.isViolation() || judgment.outcome() == Outcome.ERROR) && counts
                 ? Optional.of(new Failure(chapter, judgment, scenario))
                 : Optional.empty();
     }
