@@ -158,6 +158,18 @@ final class TransactionsTest {
     }
 
     @Test
+    void programWithoutTheWorkloadsOperationsIsNotAccused() throws IOException {
+        String test = "test --time-limit 2 --bin ";
+
+        assertThat(run(255, test + "../examples/raft.py -w txn-list-append").out())
+                .contains("do not support txn;");
+        assertThat(run(255, test + raft("if kind == \"txn\":")).out())
+                .contains("do not support read and write;");
+        assertThat(run(255, "sim run --count 3 --bin ../examples/raft.py -w txn-list-append").err())
+                .contains("do not support txn;");
+    }
+
+    @Test
     void correctRaftIsStrictlySerializable() throws IOException {
         String out =
                 run(
@@ -192,7 +204,7 @@ final class TransactionsTest {
         Path saved = folder.resolve("saved");
         assertThat(run(1, "why latest --save " + saved).out())
                 .containsPattern("T\\d+ before T\\d+: T\\d+ read key")
-                .contains("What the cluster was doing:");
+                .contains("What the cluster was doing:", "How it came about");
         assertThat(check(1, saved + ".jsonl")).contains("Stale read (G-single-realtime)");
         assertThat(folder.resolve("latest/report.html"))
                 .content()

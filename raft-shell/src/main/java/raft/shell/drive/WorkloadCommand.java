@@ -93,7 +93,7 @@ public class WorkloadCommand extends Verb {
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
-        if (!Session.canCheck(wanted)) {
+        if (!Session.canCheck(wanted) || spec.name().equals(Workloads.TRANSACTIONS)) {
             throw new UsageException(
                     "the shell cannot check this workload; use './raft test --workload "
                             + wanted
@@ -104,12 +104,6 @@ public class WorkloadCommand extends Verb {
                 origin == null || origin.subject() == null ? "" : origin.subject().whyNot(wanted);
         if (!refusal.isEmpty()) {
             throw new UsageException(refusal);
-        }
-        if (spec.name().equals(Workloads.TRANSACTIONS)) {
-            throw new UsageException(
-                    "the shell checks no transactions; use './raft test --workload "
-                            + spec.name()
-                            + "'");
         }
         if (!(rate > 0 && rate <= 10_000)) {
             throw new UsageException("--rate must be above 0 and at most 10000, not " + rate);

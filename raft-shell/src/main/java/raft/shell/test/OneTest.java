@@ -3,6 +3,7 @@ package raft.shell.test;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
+import raft.checker.history.TxnStep;
 import raft.harness.cluster.Cluster;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
@@ -174,7 +175,11 @@ final class OneTest {
     }
 
     private Cluster start(Setup setup, Stopping stop) throws TestRun.ClusterException {
-        programs.checkRepeats(seed, members.size(), setup.progress());
+        programs.checkRepeats(
+                seed,
+                members.size(),
+                setup.functions().contains(TxnStep.FUNCTION),
+                setup.progress());
         try (var _ = hasScenario ? null : stop.starting.enter()) {
             Cluster cluster = subject.start(setup);
             started = cluster;

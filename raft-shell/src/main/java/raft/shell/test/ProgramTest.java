@@ -19,6 +19,7 @@ import raft.harness.sim.program.Course;
 import raft.harness.sim.program.ProgramRuns;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
+import raft.harness.workload.Workloads;
 import raft.shell.command.DurationOption;
 import raft.shell.live.UsageException;
 
@@ -147,11 +148,16 @@ final class ProgramTest {
     }
 
     /** Warns if a program in virtual time answers differently in two runs of one seed. */
-    void checkRepeats(long seed, int nodes, Consumer<String> progress) {
+    void checkRepeats(long seed, int nodes, boolean transactions, Consumer<String> progress) {
         if (tested != null && tested.isVirtual()) {
             ProgramRuns runs = tested.runs();
             String difference =
-                    runs.difference(runs.scenario(seed, nodes, CHECK_MILLIS, "register"));
+                    runs.difference(
+                            runs.scenario(
+                                    seed,
+                                    nodes,
+                                    CHECK_MILLIS,
+                                    transactions ? Workloads.TRANSACTIONS : Scenario.REGISTER));
             if (!difference.isEmpty()) {
                 progress.accept("a seed does not repeat the run: " + difference);
             }

@@ -7,6 +7,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import raft.checker.history.HistoryHeader;
+import raft.checker.model.Isolation;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
 import raft.harness.report.RunList;
@@ -231,6 +233,7 @@ public final class LoadCommand extends Verb {
                         code,
                         run.options(),
                         run.decisions(),
+                        Isolation.named(found.scenario().makeWorkload().model()),
                         new Session.Origin(
                                 "load "
                                         + words
@@ -347,6 +350,7 @@ public final class LoadCommand extends Verb {
                         code,
                         journey.options(),
                         journey.decisions(),
+                        null,
                         new Session.Origin(
                                 "load " + file + programs.words(), bugId, programs.given()));
         boolean same =
@@ -375,8 +379,15 @@ public final class LoadCommand extends Verb {
         }
     }
 
+    /**
+     * @param level what the run's transactions must keep; null for the shell's usual model
+     */
     private LiveCluster take(
-            NodeCode code, SimOptions options, List<Decision> decisions, Session.Origin origin)
+            NodeCode code,
+            SimOptions options,
+            List<Decision> decisions,
+            @Nullable Isolation level,
+            Session.Origin origin)
             throws IOException {
         return session()
                 .take(
@@ -388,7 +399,15 @@ public final class LoadCommand extends Verb {
                                 new LiveCluster(
                                         ear -> new Travel(code, options, decisions, ear),
                                         folder,
-                                        header,
+                                        level == null
+                                                ? header
+                                                : new HistoryHeader(
+                                                        header.schema(),
+                                                        header.run(),
+                                                        header.workload(),
+                                                        level.label(),
+                                                        header.nodes(),
+                                                        header.seed()),
                                         session()::announce,
                                         0,
                                         true));

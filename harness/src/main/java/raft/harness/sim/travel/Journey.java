@@ -3,9 +3,11 @@ package raft.harness.sim.travel;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
+import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
+import raft.checker.history.TxnStep;
 import raft.checker.model.Models;
 import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Completion;
@@ -137,7 +139,17 @@ public record Journey(
                         Scenario.members(options),
                         options.seed());
         Set<String> functions = events.stream().map(HistoryEvent::f).collect(Collectors.toSet());
-        Judge history = Judges.ofHistory(Models.narrowest(Models.STORE, functions), BUDGET);
+        Judge history =
+                functions.contains(TxnStep.FUNCTION)
+                        ? _ ->
+                                List.of(
+                                        Judgment.of(
+                                                new Verdict.Unknown(
+                                                        0,
+                                                        "a saved session does not name the level of"
+                                                            + " its transactions; replay the seed"
+                                                            + " or the scenario")))
+                        : Judges.ofHistory(Models.narrowest(Models.STORE, functions), BUDGET);
         return Judges.decide(
                         List.of(Judges.SEEN_LIVE, Judges.unlessUnsafe(history)),
                         new Evidence(new History(header, events), new RunRecord(), broken))
