@@ -20,7 +20,7 @@ final class ClientOperatorTest {
     private static final String CLIENT =
             """
             import pathlib, sys
-            sys.path.insert(0, "%s")
+            sys.path.insert(0, "KIT")
             import raftlab
             store = pathlib.Path(__file__).with_name("members")
             def read(node, key): pass
@@ -39,7 +39,7 @@ final class ClientOperatorTest {
         Path script =
                 Files.writeString(
                         folder.resolve("client.py"),
-                        CLIENT.formatted(Path.of("../kit").toAbsolutePath()));
+                        CLIENT.replace("KIT", Path.of("../kit").toAbsolutePath().toString()));
         InetAddress loopback = InetAddress.getLoopbackAddress();
         return new ClientOperator(
                 Python.program(script),
