@@ -58,7 +58,7 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
      * Prepares a run.
      *
      * @param runFolder for the files of this run
-     * @param functions whether the workload has compare-and-sets
+     * @param functions the workload's operations
      * @param progress receives sentences for the user
      */
     public void record(Path runFolder, List<String> functions, Consumer<String> progress) {

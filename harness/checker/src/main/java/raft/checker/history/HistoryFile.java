@@ -41,7 +41,6 @@ public final class HistoryFile implements Closeable {
     private final List<String> warnings = new ArrayList<>();
     private @Nullable Guess guess;
     private boolean keyed;
-    private boolean transactions;
     private @Nullable SortedRuns sorted;
 
     public HistoryFile(Path path, HistoryFormat format) {
@@ -203,7 +202,6 @@ public final class HistoryFile implements Closeable {
         var remarks = new Remarks();
         parse(watch, remarks, events.andThen(survey::see));
         keyed = format.isJepsen() && survey.keyed();
-        transactions = survey.hasTransactions();
         warnings.clear();
         remarks.report(path.toString(), warnings::add);
         guess = remarks.added(survey.guess(format.isJepsen()));
@@ -251,7 +249,7 @@ public final class HistoryFile implements Closeable {
 
     /** Returns the last step for the events of Jepsen, which needs the result of the survey. */
     private UnaryOperator<HistoryEvent> finishing() {
-        if (transactions) {
+        if (guess != null && guess.functions().contains(TxnStep.FUNCTION)) {
             return UnaryOperator.identity();
         }
         var pairs = new KeyPairs();

@@ -177,7 +177,7 @@ final class Shapes {
         return null;
     }
 
-    boolean any(String... names) {
+    private boolean any(String... names) {
         return Stream.of(names).anyMatch(functions::contains);
     }
 }

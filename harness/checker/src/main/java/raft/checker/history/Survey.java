@@ -59,7 +59,7 @@ final class Survey {
      * the first form, or have the value [key nil].
      */
     boolean keyed() {
-        return allPairs && shown && !hasTransactions();
+        return allPairs && shown;
     }
 
     /**
@@ -67,10 +67,5 @@ final class Survey {
      */
     Guess guess(boolean jepsen) {
         return (jepsen && keyed() ? apart : plain).guess(jepsen);
-    }
-
-    /** Returns whether a transaction has several steps. */
-    boolean hasTransactions() {
-        return plain.any(TxnStep.FUNCTION);
     }
 }
