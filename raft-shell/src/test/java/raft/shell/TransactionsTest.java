@@ -170,6 +170,28 @@ final class TransactionsTest {
     }
 
     @Test
+    void programThatAbortsEveryAppendIsNotValid() throws IOException {
+        Path program =
+                raft(
+                        """
+                        if kind == "txn" and any(step[0] == "append" for step in body["txn"]):
+                                    return self.send(source, in_reply_to=body["msg_id"], type="error", code=30)
+                                if kind == "txn":\
+                        """);
+
+        Commands.Ended ended =
+                new Commands(folder)
+                        .run(
+                                ("test -w txn-list-append --seed 1 --time-limit 5 --faults none"
+                                                + " --bin "
+                                                + program)
+                                        .split(" ", -1));
+
+        assertThat(ended.out())
+                .contains("NOT ENOUGH EVIDENCE", "no transaction with an append succeeded");
+    }
+
+    @Test
     void correctRaftIsStrictlySerializable() throws IOException {
         String out =
                 run(

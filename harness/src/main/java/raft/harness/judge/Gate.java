@@ -88,7 +88,7 @@ public record Gate(String name, boolean passed, String words) {
             gates.add(succeeded(record, f));
         }
         if (functions.contains(TxnStep.FUNCTION)) {
-            boolean appended = record.hadDataAt(Long.MAX_VALUE);
+            boolean appended = record.hadData();
             gates.add(
                     new Gate(
                             "append-succeeded",

@@ -292,6 +292,11 @@ public final class RunRecord {
         firstWriteNanos = Math.min(firstWriteNanos, nanos);
     }
 
+    /** Returns whether any write has succeeded. */
+    boolean hadData() {
+        return firstWriteNanos != Long.MAX_VALUE;
+    }
+
     /** Returns whether any write had succeeded by the given time. */
     public boolean hadDataAt(long nanos) {
         return firstWriteNanos <= nanos;
