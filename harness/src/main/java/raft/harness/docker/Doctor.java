@@ -15,6 +15,7 @@ import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.EngineAddress;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.docker.engine.Errands;
+import raft.harness.docker.engine.Freezer;
 import raft.harness.docker.engine.Images;
 import raft.harness.docker.engine.LoopVolumes;
 import raft.harness.docker.engine.Owner;
@@ -365,7 +366,7 @@ public final class Doctor {
             }
             power(engine, image, run);
             ipv6(docker, run);
-            freezer(docker, name);
+            freezer(engine, name);
         } finally {
             Cleaner.removeRun(engine, run);
         }
@@ -517,9 +518,10 @@ public final class Doctor {
                 answer.ok() ? "" : remedy);
     }
 
-    private void freezer(DockerClient docker, String name) {
+    private void freezer(Engine engine, String name) {
+        DockerClient docker = engine.commands();
         try {
-            docker.pauseContainerCmd(name).exec();
+            Freezer.pause(engine, name);
             boolean paused =
                     Boolean.TRUE.equals(
                             docker.inspectContainerCmd(name).exec().getState().getPaused());

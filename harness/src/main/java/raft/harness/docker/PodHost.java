@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.docker.engine.Containers;
 import raft.harness.docker.engine.Engine;
+import raft.harness.docker.engine.Freezer;
 import raft.harness.docker.engine.Pod;
 import raft.harness.docker.engine.PodShell;
 import raft.harness.host.Instruments;
@@ -141,7 +142,11 @@ final class PodHost implements NodeHost, NodeControl {
 
     @Override
     public void pause() {
-        run(engine.commands().pauseContainerCmd(pod.nodeContainer()));
+        try {
+            Freezer.pause(engine, pod.nodeContainer());
+        } catch (RuntimeException e) {
+            throw failure(e);
+        }
     }
 
     @Override
@@ -179,8 +184,12 @@ final class PodHost implements NodeHost, NodeControl {
         try {
             return command.exec();
         } catch (RuntimeException e) {
-            // Without the cause, whose message is the engine's raw answer.
-            throw new IllegalStateException("the Docker engine failed: " + Engine.rootMessage(e));
+            throw failure(e);
         }
+    }
+
+    /** Leaves out the cause, whose message is the engine's raw answer. */
+    private static IllegalStateException failure(RuntimeException cause) {
+        return new IllegalStateException("the Docker engine failed: " + Engine.rootMessage(cause));
     }
 }
