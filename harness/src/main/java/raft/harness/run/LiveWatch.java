@@ -6,7 +6,6 @@ import raft.checker.LiveChecker;
 import raft.checker.Verdict;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
-import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 
 import java.util.concurrent.ArrayBlockingQueue;
@@ -45,10 +44,7 @@ final class LiveWatch implements AutoCloseable {
 
     private final Consumer<String> progress;
     private final BlockingQueue<HistoryEvent> queue = new ArrayBlockingQueue<>(QUEUE_LENGTH);
-
-    /** Null for transactions, which are checked only after the run. */
-    private final @Nullable LiveChecker live;
-
+    private final LiveChecker live;
     private final Thread thread;
     private volatile boolean fellBehind;
     private volatile @Nullable Long violationNanos;
@@ -59,7 +55,7 @@ final class LiveWatch implements AutoCloseable {
 
     LiveWatch(Model model, Consumer<String> progress) {
         this.progress = progress;
-        live = Isolation.of(model) == null ? new LiveChecker(model, MEMORY_BYTES) : null;
+        live = new LiveChecker(model, MEMORY_BYTES);
         thread = new Thread(this::watch, "live-checker");
         thread.setDaemon(true);
         thread.start();
@@ -67,15 +63,12 @@ final class LiveWatch implements AutoCloseable {
 
     /** Adds the next event of the history. Never blocks. */
     void accept(HistoryEvent event) {
-        if (live != null && !fellBehind && !queue.offer(event)) {
+        if (!fellBehind && !queue.offer(event)) {
             fellBehind = true;
         }
     }
 
     private void watch() {
-        if (live == null) {
-            return;
-        }
         try {
             for (HistoryEvent next = queue.take(); !next.equals(END); next = queue.take()) {
                 live.add(next);
@@ -104,9 +97,7 @@ final class LiveWatch implements AutoCloseable {
 
     /** Returns the violation found during the run, or null. Call it after {@link #close}. */
     Verdict.@Nullable Violation violation() {
-        return live != null
-                        && !thread.isAlive()
-                        && live.verdict() instanceof Verdict.Violation found
+        return !thread.isAlive() && live.verdict() instanceof Verdict.Violation found
                 ? found
                 : null;
     }
@@ -114,9 +105,6 @@ final class LiveWatch implements AutoCloseable {
     /** Waits up to 5 s for the check to finish. If it finishes, reports the result. */
     @Override
     public void close() {
-        if (live == null) {
-            return;
-        }
         if (!queue.offer(END)) {
             fellBehind = true;
             thread.interrupt();

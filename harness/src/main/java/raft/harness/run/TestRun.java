@@ -8,6 +8,8 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.HistoryWriter;
+import raft.checker.model.Isolation;
+import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Exit;
@@ -397,10 +399,23 @@ public final class TestRun {
 
     private void interpret(Cluster cluster, HistoryWriter history)
             throws InterruptedException, IOException {
-        var watch = new LiveWatch(Models.named(workload.model()), progress);
-        try (watch;
-                var nodes = new Witness(cluster, folder.path())) {
+        try (var nodes = new Witness(cluster, folder.path())) {
             witness = nodes;
+            Model model = Models.named(workload.model());
+            if (Isolation.of(model) == null) {
+                interpretAndCheck(cluster, history, nodes, model);
+            } else {
+                // Transactions can be checked only after the run.
+                interpret(cluster, history::append, nodes, nodes::isBroken);
+            }
+        }
+    }
+
+    private void interpretAndCheck(
+            Cluster cluster, HistoryWriter history, Witness nodes, Model model)
+            throws InterruptedException {
+        var watch = new LiveWatch(model, progress);
+        try (watch) {
             BooleanSupplier isOver =
                     () ->
                             nodes.isBroken()
