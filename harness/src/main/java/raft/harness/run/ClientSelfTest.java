@@ -3,24 +3,19 @@ package raft.harness.run;
 import raft.checker.EventLine;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
-import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
-import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.cluster.Outcomes;
-import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
+import raft.harness.run.SelfTestClients.WrongException;
+import raft.harness.workload.Operation;
 
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -30,31 +25,16 @@ import java.util.Set;
  * <p>The test takes about three seconds. It uses its own keys and leaves no trace in the run's
  * history. It cannot tell a wrong client from a store that is wrong even without faults. It finds
  * the mistakes that look like a bug of the system: a write that is reported as failed but takes
- * effect, a compare-and-set that is not atomic, and values that change in transit.
+ * effect, a compare-and-set that is not atomic, and values or lists that change in transit.
  */
 final class ClientSelfTest {
     /** The lowest key of this test. Workloads use only lower keys. */
-    private static final long FIRST_KEY = 1_000_000;
-
-    /**
-     * This test's client processes get higher numbers than this. The workload's processes start at
-     * 0.
-     */
-    private static final long FIRST_PROCESS = 1_000_000_000;
+    static final long FIRST_KEY = 1_000_000;
 
     private static final long FAULT = 1_000_000;
-    private static final int RACES = 10;
-
-    /** A slow store gets fewer races. */
-    private static final long RACES_NANOS = 5_000_000_000L;
-
-    private static final long PAUSE_NANOS = 50_000_000;
 
     /** How long a read may lag behind a write. Some systems have stale reads on purpose. */
     private static final long LAG_NANOS = 1_000_000_000;
-
-    /** The timeout with which the test learns how long the answers of a slow system take. */
-    private static final long PATIENT_NANOS = 20_000_000_000L;
 
     /**
      * @param wrong what went wrong, as one sentence; "" if nothing
@@ -76,36 +56,33 @@ final class ClientSelfTest {
         }
     }
 
-    private final Chronicle chronicle = new Chronicle();
-    private final List<HistoryEvent> events = new ArrayList<>();
-    private boolean isSlow;
+    /** What depends on the kind of data that the workload uses. */
+    interface Part {
+        void checkWithoutFaults() throws InterruptedException, WrongException;
 
-    private final Cluster cluster;
-    private final long timeoutNanos;
-    private final long readyNanos;
+        /** Returns what messages call a write. */
+        String writeName();
 
-    /** The current process of each client, by the client's number. */
-    private final Map<Integer, Long> processes = new HashMap<>();
+        /** Returns a write of a value that was not used before. */
+        Operation newWrite(Value key);
 
-    private long lastProcess = FIRST_PROCESS;
-    private long lastValue;
+        /** Returns the value that a write stores. */
+        Value written(Operation write);
 
-    /** Values whose write may still take effect. */
-    private final Set<Value> uncertain = new HashSet<>();
-
-    /** The client reported something that cannot be true. */
-    private static final class WrongException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        WrongException(String sentence) {
-            super(sentence);
-        }
+        /** Reads the key of a write, and returns whether its value is there. */
+        boolean hasHappened(Operation write) throws InterruptedException, WrongException;
     }
 
-    private ClientSelfTest(Cluster cluster, long timeoutNanos, long readyNanos) {
-        this.readyNanos = readyNanos;
+    private final Cluster cluster;
+    private final SelfTestClients clients;
+    private final Part part;
+    private final long readyNanos;
+
+    private ClientSelfTest(Cluster cluster, SelfTestClients clients, Part part, long readyNanos) {
         this.cluster = cluster;
-        this.timeoutNanos = timeoutNanos;
+        this.clients = clients;
+        this.part = part;
+        this.readyNanos = readyNanos;
     }
 
     /**
@@ -116,82 +93,29 @@ final class ClientSelfTest {
      */
     static Result run(Cluster cluster, Set<String> functions, long timeoutNanos, long readyNanos)
             throws InterruptedException {
-        if (!functions.containsAll(Set.of("read", "write"))) {
+        var clients = new SelfTestClients(cluster, timeoutNanos, readyNanos);
+        long lagNanos = Math.max(LAG_NANOS, 2 * timeoutNanos);
+        Part part;
+        if (functions.contains(TxnStep.FUNCTION)) {
+            // Most levels of isolation allow old reads.
+            part = new ListSelfTest(cluster, clients, Math.max(lagNanos, readyNanos));
+        } else if (functions.containsAll(Set.of("read", "write"))) {
+            part = new RegisterSelfTest(cluster, clients, lagNanos, functions.contains("cas"));
+        } else {
             return new Result("", false, List.of());
         }
-        ClientSelfTest test = new ClientSelfTest(cluster, timeoutNanos, readyNanos);
         try {
-            test.valuesComeBack();
-            if (functions.contains("cas")) {
-                test.onlyOneReplacesAValue();
-            }
+            part.checkWithoutFaults();
             if (!cluster.handlesTimeouts()
                     && !cluster.impossible().containsKey(FaultKind.PAUSE_ALL)) {
+                var test = new ClientSelfTest(cluster, clients, part, readyNanos);
                 test.failedWritesNeverHappen();
                 test.awaitEndOfElections();
             }
-            return new Result("", false, test.events);
+            return new Result("", false, clients.events());
         } catch (WrongException e) {
-            return new Result(String.valueOf(e.getMessage()), test.isSlow, test.events);
+            return new Result(String.valueOf(e.getMessage()), clients.isSlow(), clients.events());
         }
-    }
-
-    private void valuesComeBack() throws InterruptedException, WrongException {
-        Value key = Value.of(FIRST_KEY);
-        Value written = write(key);
-        long deadlineNanos = cluster.nowNanos() + Math.max(LAG_NANOS, 2 * timeoutNanos);
-        Value read = read(key);
-        while (!read.equals(written) && !uncertain.contains(read)) {
-            if (cluster.nowNanos() > deadlineNanos) {
-                throw new WrongException(
-                        "the client wrote " + written + ", but then read " + Value.shown(read));
-            }
-            pause();
-            read = read(key);
-        }
-    }
-
-    private void onlyOneReplacesAValue() throws InterruptedException, WrongException {
-        Value key = Value.of(FIRST_KEY);
-        Value now = write(key);
-        Value other = next();
-        Completion.Operation wrong =
-                all(List.of(invocation("cas", key, Value.of(other, next()), 0))).getFirst();
-        if (wrong.type() == Type.OK) {
-            throw new WrongException(
-                    "a cas that expected "
-                            + other
-                            + " succeeded, but the value was "
-                            + now
-                            + "; such a cas must fail");
-        }
-        long endNanos = cluster.nowNanos() + RACES_NANOS;
-        for (int race = 0; race < RACES && cluster.nowNanos() < endNanos; race++) {
-            List<Invocation> rivals = new ArrayList<>();
-            for (int client = 0; client < 2; client++) {
-                rivals.add(invocation("cas", key, Value.of(now, next()), client));
-            }
-            List<Completion.Operation> ended = all(rivals);
-            if (ended.stream().allMatch(one -> one.type() == Type.OK)) {
-                throw new WrongException(
-                        "two clients replaced the value "
-                                + now
-                                + " at the same time, without any fault; a cas must compare and"
-                                + " write in one step");
-            }
-            if (uncertain.isEmpty() && ended.stream().allMatch(ClientSelfTest::isUnequal)) {
-                throw new WrongException(
-                        "a cas did not find the value "
-                                + now
-                                + ", which had just been written; a cas must not compare with"
-                                + " an old value");
-            }
-            now = write(key);
-        }
-    }
-
-    private static boolean isUnequal(Completion.Operation ended) {
-        return ended.type() == Type.FAIL && Ending.COMPARE_FAILED.isIn(ended.error());
     }
 
     /**
@@ -204,25 +128,24 @@ final class ClientSelfTest {
                         FAULT, FaultKind.PAUSE_ALL.label(), new FaultAction.Pause(cluster.nodes()));
         cluster.inject(pause);
         awaitFault();
-        List<Invocation> writes = new ArrayList<>();
+        List<Operation> writes = new ArrayList<>();
         for (int node = 0; node < cluster.nodes().size(); node++) {
-            writes.add(invocation("write", Value.of(FIRST_KEY + 1 + node), next(), node));
+            writes.add(part.newWrite(Value.of(FIRST_KEY + 1 + node)));
         }
-        List<Completion.Operation> ended = all(writes);
+        List<Completion.Operation> ended = clients.all(writes, 0);
         cluster.heal(pause);
         awaitFault();
-        write(Value.of(FIRST_KEY));
-        for (Completion.Operation write : ended) {
-            if (write.type() != Type.FAIL) {
-                continue;
-            }
-            Invocation asked = write.invocation();
-            if (read(asked.key()).equals(asked.value())) {
+        clients.untilDone(part.writeName(), () -> part.newWrite(Value.of(FIRST_KEY)));
+        for (int i = 0; i < writes.size(); i++) {
+            Completion.Operation write = ended.get(i);
+            if (write.type() == Type.FAIL && part.hasHappened(writes.get(i))) {
                 throw new WrongException(
-                        "the write of "
-                                + asked.value()
+                        "the "
+                                + part.writeName()
+                                + " of "
+                                + part.written(writes.get(i))
                                 + " at "
-                                + asked.node()
+                                + write.invocation().node()
                                 + " was reported as failed ("
                                 + write.error()
                                 + "), but it happened; after a timeout or a lost connection, the"
@@ -240,7 +163,7 @@ final class ClientSelfTest {
         long deadlineNanos = cluster.nowNanos() + readyNanos;
         while (statuses().stream().anyMatch(status -> status.role().equals("candidate"))
                 && cluster.nowNanos() < deadlineNanos) {
-            pause();
+            clients.pause();
         }
     }
 
@@ -253,123 +176,9 @@ final class ClientSelfTest {
         }
     }
 
-    // ---- Operations ----
-
-    private Value next() {
-        return Value.of(++lastValue);
-    }
-
-    /** Writes new values until one succeeds, and returns it. */
-    private Value write(Value key) throws InterruptedException, WrongException {
-        return untilDone("write", key).invocation().value();
-    }
-
-    private Value read(Value key) throws InterruptedException, WrongException {
-        return untilDone("read", key).value();
-    }
-
-    /** Asks one node after the other, because some systems answer only at their leader. */
-    private Completion.Operation untilDone(String f, Value key)
-            throws InterruptedException, WrongException {
-        long deadlineNanos = cluster.nowNanos() + readyNanos;
-        for (int client = 0; ; client++) {
-            Value value = f.equals("read") ? Value.NIL : next();
-            Completion.Operation ended = all(List.of(invocation(f, key, value, client))).getFirst();
-            if (ended.type() == Type.OK) {
-                return ended;
-            }
-            if (ended.type() == Type.INFO) {
-                uncertain.add(value);
-            }
-            if (cluster.nowNanos() > deadlineNanos) {
-                if (Outcomes.isTimeout(ended.error())) {
-                    measure(f, key);
-                }
-                throw new WrongException(
-                        "no "
-                                + f
-                                + " succeeded within "
-                                + readyNanos / 1_000_000_000
-                                + " s, with no fault active; the last error was: "
-                                + ended.error());
-            }
-            pause();
-        }
-    }
-
-    /** Throws if an operation succeeds when it may take longer than the timeout. */
-    private void measure(String f, Value key) throws InterruptedException, WrongException {
-        long startNanos = cluster.nowNanos();
-        List<Invocation> patient = new ArrayList<>();
-        for (String node : cluster.nodes()) {
-            Value value = f.equals("read") ? Value.NIL : next();
-            patient.add(
-                    new Invocation(
-                            ++lastProcess, node, f, key, value, timeoutNanos + PATIENT_NANOS));
-        }
-        int before = events.size();
-        all(patient);
-        long nanos =
-                events.subList(before, events.size()).stream()
-                        .filter(event -> event.type() == Type.OK)
-                        .mapToLong(event -> event.timeNanos() - startNanos)
-                        .findFirst()
-                        .orElse(0);
-        isSlow = nanos > timeoutNanos;
-        if (isSlow) {
-            throw new WrongException(
-                    String.format(
-                            Locale.ROOT,
-                            "a %s takes %.1f s, but clients give up after %d ms (--timeout); add"
-                                    + " --timeout %ds, and lower --rate",
-                            f,
-                            nanos / 1e9,
-                            timeoutNanos / 1_000_000,
-                            2 * nanos / 1_000_000_000 + 1));
-        }
-    }
-
-    /** Creates an operation for a client. Each client always asks the same node. */
-    private Invocation invocation(String f, Value key, Value value, int client) {
-        List<String> nodes = cluster.nodes();
-        int number = client % Math.max(2, nodes.size());
-        long process = processes.computeIfAbsent(number, ignored -> ++lastProcess);
-        return new Invocation(
-                process, nodes.get(number % nodes.size()), f, key, value, timeoutNanos);
-    }
-
-    /** Runs operations at the same time and returns their completions, in the same order. */
-    private List<Completion.Operation> all(List<Invocation> asked) throws InterruptedException {
-        for (Invocation one : asked) {
-            events.add(chronicle.invoked(one, cluster.nowNanos()));
-            cluster.invoke(one);
-        }
-        Map<Long, Completion.Operation> ended = new HashMap<>();
-        while (ended.size() < asked.size()) {
-            if (cluster.poll(Long.MAX_VALUE) instanceof Completion.Operation operation) {
-                long process = operation.invocation().process();
-                ended.put(process, operation);
-                events.add(chronicle.ended(operation, cluster.nowNanos()));
-                if (operation.type() == Type.INFO) {
-                    // As in a run, the client continues as a new process.
-                    processes.values().remove(process);
-                }
-            }
-        }
-        return asked.stream().map(one -> ended.get(one.process())).toList();
-    }
-
     private void awaitFault() throws InterruptedException {
         while (!(cluster.poll(Long.MAX_VALUE) instanceof Completion.FaultChange)) {
             // Other completions are of no interest here.
-        }
-    }
-
-    private void pause() throws InterruptedException {
-        long untilNanos = cluster.nowNanos() + PAUSE_NANOS;
-        while (cluster.nowNanos() < untilNanos) {
-            Completion late = cluster.poll(untilNanos);
-            assert late == null : late;
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 /** An operation that the workload chose for a client. {@code f} is its name, such as "read". */
 public record Operation(String f, Value key, Value value) {
 
-    static Operation transaction(List<TxnStep> steps) {
+    public static Operation transaction(List<TxnStep> steps) {
         return new Operation(TxnStep.FUNCTION, Value.NIL, TxnStep.value(steps));
     }
 

@@ -3,6 +3,7 @@ package raft.harness.run;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent.Type;
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
@@ -25,8 +26,8 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /**
- * A correct register store in virtual time. Tests can change its answers and how it reacts to
- * faults.
+ * A correct store of registers and lists in virtual time. Tests can change its answers and how it
+ * reacts to faults.
  */
 final class FakeCluster implements Cluster {
     static final FaultOutcome PROVEN =
@@ -79,6 +80,7 @@ final class FakeCluster implements Cluster {
     String leader = "n1";
 
     private final Map<Value, Value> store = new HashMap<>();
+    private final Map<Value, List<Value>> lists = new HashMap<>();
     private final PriorityQueue<Due> due =
             new PriorityQueue<>(Comparator.comparingLong(Due::atNanos));
     private final Random random = new Random(1);
@@ -145,6 +147,15 @@ final class FakeCluster implements Cluster {
                 store.put(invocation.key(), invocation.value());
                 yield operation(invocation, Type.OK, invocation.value(), null);
             }
+            case TxnStep.FUNCTION ->
+                    operation(
+                            invocation,
+                            Type.OK,
+                            TxnStep.value(
+                                    TxnStep.of(invocation.value()).stream()
+                                            .map(this::apply)
+                                            .toList()),
+                            null);
             default -> {
                 List<Value> cas = ((Value.Seq) invocation.value()).values();
                 if (!cas.get(0).equals(now)) {
@@ -154,6 +165,15 @@ final class FakeCluster implements Cluster {
                 yield operation(invocation, Type.OK, invocation.value(), null);
             }
         };
+    }
+
+    private TxnStep apply(TxnStep step) {
+        List<Value> list = lists.computeIfAbsent(step.key(), key -> new ArrayList<>());
+        if (step.isRead()) {
+            return step.answered(List.copyOf(list));
+        }
+        list.add(step.value());
+        return step;
     }
 
     static Completion.Operation operation(

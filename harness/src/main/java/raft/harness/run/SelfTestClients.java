@@ -1,0 +1,199 @@
+package raft.harness.run;
+
+import raft.checker.history.HistoryEvent;
+import raft.checker.history.HistoryEvent.Type;
+import raft.checker.history.Value;
+import raft.harness.cluster.Chronicle;
+import raft.harness.cluster.Cluster;
+import raft.harness.cluster.Completion;
+import raft.harness.cluster.Invocation;
+import raft.harness.cluster.Outcomes;
+import raft.harness.workload.Operation;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Sends the operations of a {@link ClientSelfTest}, and records them. */
+final class SelfTestClients {
+    /** These processes get higher numbers than this. The workload's processes start at 0. */
+    private static final long FIRST_PROCESS = 1_000_000_000;
+
+    private static final long PAUSE_NANOS = 50_000_000;
+
+    /** The timeout with which the test learns how long the answers of a slow system take. */
+    private static final long PATIENT_NANOS = 20_000_000_000L;
+
+    /** The client reported something that cannot be true. */
+    static final class WrongException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        WrongException(String sentence) {
+            super(sentence);
+        }
+    }
+
+    private final Chronicle chronicle = new Chronicle();
+    private final List<HistoryEvent> events = new ArrayList<>();
+    private final Cluster cluster;
+    private final long timeoutNanos;
+    private final long readyNanos;
+
+    /** The current process of each client, by the client's number. */
+    private final Map<Integer, Long> processes = new HashMap<>();
+
+    private final Set<Value> uncertain = new HashSet<>();
+    private long lastProcess = FIRST_PROCESS;
+    private boolean isSlow;
+
+    /**
+     * @param readyNanos how long the cluster may need for an election
+     */
+    SelfTestClients(Cluster cluster, long timeoutNanos, long readyNanos) {
+        this.cluster = cluster;
+        this.timeoutNanos = timeoutNanos;
+        this.readyNanos = readyNanos;
+    }
+
+    List<HistoryEvent> events() {
+        return events;
+    }
+
+    /** Returns whether an operation was found to take longer than the timeout. */
+    boolean isSlow() {
+        return isSlow;
+    }
+
+    /** Returns the values of the operations that may still take effect. */
+    Set<Value> uncertain() {
+        return uncertain;
+    }
+
+    /**
+     * Asks one node after the other, because some systems answer only at their leader.
+     *
+     * @param name what messages call the operation
+     * @param attempts gives the operation for each attempt
+     */
+    Completion.Operation untilDone(String name, Supplier<Operation> attempts)
+            throws InterruptedException, WrongException {
+        long deadlineNanos = cluster.nowNanos() + readyNanos;
+        for (int client = 0; ; client++) {
+            Completion.Operation ended = all(List.of(attempts.get()), client).getFirst();
+            if (ended.type() == Type.OK) {
+                return ended;
+            }
+            if (ended.type() == Type.INFO) {
+                uncertain.add(ended.invocation().value());
+            }
+            if (cluster.nowNanos() > deadlineNanos) {
+                if (Outcomes.isTimeout(ended.error())) {
+                    measure(name, attempts);
+                }
+                throw new WrongException(
+                        "no "
+                                + name
+                                + " succeeded within "
+                                + readyNanos / 1_000_000_000
+                                + " s, with no fault active; the last error was: "
+                                + ended.error());
+            }
+            pause();
+        }
+    }
+
+    /** Throws if an operation succeeds when it may take longer than the timeout. */
+    private void measure(String name, Supplier<Operation> attempts)
+            throws InterruptedException, WrongException {
+        long startNanos = cluster.nowNanos();
+        List<Invocation> patient = new ArrayList<>();
+        for (String node : cluster.nodes()) {
+            Operation one = attempts.get();
+            patient.add(
+                    new Invocation(
+                            ++lastProcess,
+                            node,
+                            one.f(),
+                            one.key(),
+                            one.value(),
+                            timeoutNanos + PATIENT_NANOS));
+        }
+        int before = events.size();
+        send(patient);
+        long nanos =
+                events.subList(before, events.size()).stream()
+                        .filter(event -> event.type() == Type.OK)
+                        .mapToLong(event -> event.timeNanos() - startNanos)
+                        .findFirst()
+                        .orElse(0);
+        isSlow = nanos > timeoutNanos;
+        if (isSlow) {
+            throw new WrongException(
+                    String.format(
+                            Locale.ROOT,
+                            "%s %s takes %.1f s, but clients give up after %d ms (--timeout); add"
+                                    + " --timeout %ds, and lower --rate",
+                            name.equals("append") ? "an" : "a",
+                            name,
+                            nanos / 1e9,
+                            timeoutNanos / 1_000_000,
+                            2 * nanos / 1_000_000_000 + 1));
+        }
+    }
+
+    /**
+     * Runs operations at the same time, each for another client, and returns their completions in
+     * the same order. Each client always asks the same node.
+     */
+    List<Completion.Operation> all(List<Operation> operations, int firstClient)
+            throws InterruptedException {
+        List<String> nodes = cluster.nodes();
+        List<Invocation> asked = new ArrayList<>();
+        for (Operation one : operations) {
+            int number = (firstClient + asked.size()) % Math.max(2, nodes.size());
+            long process = processes.computeIfAbsent(number, ignored -> ++lastProcess);
+            asked.add(
+                    new Invocation(
+                            process,
+                            nodes.get(number % nodes.size()),
+                            one.f(),
+                            one.key(),
+                            one.value(),
+                            timeoutNanos));
+        }
+        return send(asked);
+    }
+
+    private List<Completion.Operation> send(List<Invocation> asked) throws InterruptedException {
+        for (Invocation one : asked) {
+            events.add(chronicle.invoked(one, cluster.nowNanos()));
+            cluster.invoke(one);
+        }
+        Map<Long, Completion.Operation> ended = new HashMap<>();
+        while (ended.size() < asked.size()) {
+            if (cluster.poll(Long.MAX_VALUE) instanceof Completion.Operation operation) {
+                long process = operation.invocation().process();
+                ended.put(process, operation);
+                events.add(chronicle.ended(operation, cluster.nowNanos()));
+                if (operation.type() == Type.INFO) {
+                    // As in a run, the client continues as a new process.
+                    processes.values().remove(process);
+                }
+            }
+        }
+        return asked.stream().map(one -> ended.get(one.process())).toList();
+    }
+
+    void pause() throws InterruptedException {
+        long untilNanos = cluster.nowNanos() + PAUSE_NANOS;
+        while (cluster.nowNanos() < untilNanos) {
+            Completion late = cluster.poll(untilNanos);
+            assert late == null : late;
+        }
+    }
+}
