@@ -8,9 +8,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.shell.command.OwnProcess;
 
+import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +37,62 @@ final class SimRunTest {
                 .startsWith("The newest violation is from 'sim run', seed ")
                 .contains("VIOLATION after ", "How it came about, newest first:");
         assertThat(why.out().lines().count()).isLessThan(60);
+    }
+
+    @Test
+    void searchInWhichNoWriteSucceedsDoesNotPassEvenAfterAMerge() throws Exception {
+        String search =
+                "sim run --count 2 --time-limit 2s --bin " + refusing("\"write\", \"cas\"", 14);
+        Path shards = root.resolve("shards");
+        for (String shard : List.of("1/2", "2/2")) {
+            assertThat(
+                            new Commands(shards)
+                                    .run((search + " --shard " + shard).split(" ", -1))
+                                    .status())
+                    .isEqualTo(2);
+        }
+
+        Commands.Ended merged =
+                new Commands(root.resolve("merged"))
+                        .run("sim", "run", "--merge", shards.toString());
+
+        assertThat(merged.out())
+                .contains("NOT ENOUGH EVIDENCE: no cas or write succeeded in any run");
+        assertThat(merged.status()).isEqualTo(2);
+    }
+
+    @Test
+    void searchOfAProgramWithoutCompareAndSetCanPass() throws Exception {
+        Commands.Ended search =
+                new Commands(root)
+                        .run(
+                                "sim",
+                                "run",
+                                "--count",
+                                "2",
+                                "--time-limit",
+                                "2s",
+                                "--bin",
+                                refusing("\"cas\",", 10).toString());
+
+        assertThat(search.status()).as(search.out()).isZero();
+    }
+
+    /** Returns the example's Raft, which answers some kinds of request with an error. */
+    private Path refusing(String kinds, int code) throws IOException {
+        String dispatch = "if kind in (\"read\", \"write\", \"cas\"):";
+        String refusal =
+                """
+                if kind in (%s):
+                            return self.send(source, in_reply_to=body["msg_id"], type="error", code=%d)
+                """
+                        .formatted(kinds, code);
+        Path program =
+                Files.writeString(
+                        root.resolve("refusing.py"),
+                        Files.readString(Path.of("../examples/raft.py"))
+                                .replace(dispatch, refusal + "        " + dispatch));
+        return Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
     }
 
     @Test

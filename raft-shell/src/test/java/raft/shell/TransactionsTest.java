@@ -189,6 +189,14 @@ final class TransactionsTest {
 
         assertThat(ended.out())
                 .contains("NOT ENOUGH EVIDENCE", "no transaction with an append succeeded");
+        assertThat(
+                        run(
+                                        2,
+                                        "sim run --count 1 --time-limit 2s -w txn-list-append --bin"
+                                                + " "
+                                                + program)
+                                .out())
+                .contains("NOT ENOUGH EVIDENCE: no append succeeded in any run");
     }
 
     @Test

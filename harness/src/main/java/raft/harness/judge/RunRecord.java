@@ -293,7 +293,7 @@ public final class RunRecord {
     }
 
     /** Returns whether any write has succeeded. */
-    boolean hadData() {
+    public boolean hadData() {
         return firstWriteNanos != Long.MAX_VALUE;
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -56,6 +57,10 @@ public final class Coverage {
     private final List<String> messages;
     private final long[] cells;
     private final Set<Hard> hard = EnumSet.noneOf(Hard.class);
+
+    /** For each kind of operation of the workloads, whether one succeeded. */
+    private final Map<String, Boolean> operations = new TreeMap<>();
+
     private final long[] sometimes = new long[Sometimes.values().length];
 
     /**
@@ -79,6 +84,8 @@ public final class Coverage {
         Stream.of(Hard.values())
                 .filter(one -> names(document.path("hard")).contains(one.label()))
                 .forEach(coverage::reached);
+        document.path("operations")
+                .forEachEntry((kind, succeeded) -> coverage.tried(kind, succeeded.asBoolean()));
         for (int i = 0; i < coverage.cells.length; i++) {
             coverage.cells[i] = document.path("cells").path(coverage.cellName(i)).asLong(0);
         }
@@ -110,6 +117,19 @@ public final class Coverage {
         hard.add(situation);
     }
 
+    /** Notes whether a kind of operation succeeded in a run. */
+    void tried(String kind, boolean succeeded) {
+        operations.merge(kind, succeeded, Boolean::logicalOr);
+    }
+
+    /** Returns the kinds of operation that succeeded in no run, so that nothing tested them. */
+    public List<String> neverSucceeded() {
+        return operations.entrySet().stream()
+                .filter(kind -> !kind.getValue())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     public Set<Hard> hard() {
         return Set.copyOf(hard);
     }
@@ -121,6 +141,7 @@ public final class Coverage {
                     "the two coverages have different roles or messages");
         }
         hard.addAll(other.hard);
+        other.operations.forEach(this::tried);
         for (int i = 0; i < cells.length; i++) {
             cells[i] += other.cells[i];
         }
@@ -211,6 +232,9 @@ public final class Coverage {
         document.put("sometimes", situations);
         if (!hard.isEmpty()) {
             document.put("hard", hard.stream().map(Hard::label).toList());
+        }
+        if (!operations.isEmpty()) {
+            document.put("operations", operations);
         }
         document.put("cellCount", cellCount());
         document.put("reachedCellCount", reachedCellCount());

@@ -7,6 +7,7 @@ import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
+import raft.checker.history.TxnStep;
 import raft.checker.model.Models;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.Judge;
@@ -64,6 +65,7 @@ public final class SimRun {
             Scenario scenario, NodeCode code, SimulatedCluster.@Nullable Trace trace) {
         List<HistoryEvent> events = new ArrayList<>();
         Workload workload = scenario.makeWorkload();
+        List<String> functions = workload.functions();
         try (SimulatedCluster cluster = code.start(scenario.options())) {
             cluster.trace(trace);
             MemoryLog log = new MemoryLog();
@@ -90,10 +92,26 @@ public final class SimRun {
                 cluster.demandLiveness();
                 brokenAfterwards = !cluster.brokenRules().isEmpty();
             }
-            return judge(scenario, cluster, events, record, brokenAfterwards);
+            Coverage coverage = cluster.coverage();
+            noteOperations(coverage, functions, workload.functions(), record);
+            return judge(scenario, cluster, events, record, coverage, brokenAfterwards);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the simulated run was interrupted", e);
+        }
+    }
+
+    /**
+     * @param planned the workload's functions before the run
+     * @param kept those without the ones that the store said it lacks, which need no success
+     */
+    private static void noteOperations(
+            Coverage coverage, List<String> planned, List<String> kept, RunRecord record) {
+        for (String f : planned) {
+            coverage.tried(f, record.count(f, HistoryEvent.Type.OK) > 0 || !kept.contains(f));
+        }
+        if (planned.contains(TxnStep.FUNCTION)) {
+            coverage.tried("append", record.hadData());
         }
     }
 
@@ -102,6 +120,7 @@ public final class SimRun {
             SimulatedCluster cluster,
             List<HistoryEvent> events,
             RunRecord record,
+            Coverage coverage,
             boolean brokenAfterwards) {
         Judgment verdict =
                 Judges.decide(
@@ -120,7 +139,7 @@ public final class SimRun {
                 cluster.nowNanos(),
                 events.stream().filter(e -> e.type() == HistoryEvent.Type.INVOKE).count(),
                 events,
-                cluster.coverage(),
+                coverage,
                 record.faults(),
                 brokenAfterwards && unsafe);
     }

@@ -52,7 +52,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * it shrinks the run of the first seed that broke the rule.
  *
  * <p>The exit status is 1 if something failed. It is 2 if a check ended without a verdict, a shard
- * is missing, or a large search never reached one of the situations that {@link Coverage} counts.
+ * is missing, a kind of operation of a program succeeded in no run, or a large search never reached
+ * one of the situations that {@link Coverage} counts.
  */
 @Command(
         name = "run",
@@ -264,6 +265,7 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
         CampaignFolder.Merged merged = CampaignFolder.merge(root, parts);
         CampaignFolder.Parameters parameters = merged.parameters();
         bug = parameters.plant();
+        workload = parameters.workload();
         seconds = parameters.workSeconds();
         if (parameters.program() != null) {
             programs.setDefault(parameters.program());
@@ -319,11 +321,15 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
         return SimCommand.bugWords(bug) + programs.words();
     }
 
+    private String workloadWords() {
+        return workload == null ? "" : " --workload " + ShellWords.quoted(workload);
+    }
+
     private boolean failed(CampaignFolder folder, long seed, SimRun.Result result) {
         String run =
                 seed
                         + (seconds == FULL_SECONDS ? "" : " --time-limit " + seconds + "s")
-                        + (workload == null ? "" : " --workload " + ShellWords.quoted(workload))
+                        + workloadWords()
                         + programs.nodeWords(nodes)
                         + options();
         CampaignFolder.Failure failure =
@@ -463,6 +469,10 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
         print(
                 totals.words()
                         + (hasEnoughFailures() ? "; stopped early, use --count for more" : ""));
+        // Our own node must serve reads and writes at the end of every run.
+        if (coverage != null && programs.isGiven() && totals.failureCount() == 0) {
+            incomplete = warnOfUntested(coverage.neverSucceeded());
+        }
         print("Saved in " + ShortPath.of(folder.path()));
         if (totals.failureCount() > 0) {
             print(
@@ -474,5 +484,18 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
         return totals.unknownSeeds().isEmpty() && !incomplete && missing.isEmpty()
                 ? ExitStatus.VALID
                 : ExitStatus.UNKNOWN;
+    }
+
+    /** Returns whether there are such kinds of operation. */
+    private boolean warnOfUntested(List<String> kinds) {
+        if (!kinds.isEmpty()) {
+            print(
+                    "NOT ENOUGH EVIDENCE: no "
+                            + String.join(" or ", kinds)
+                            + " succeeded in any run.");
+            print("Run more seeds, or find the cause in a run without faults:");
+            print("  " + ShellWords.lab("test --faults none") + workloadWords() + options());
+        }
+        return !kinds.isEmpty();
     }
 }
