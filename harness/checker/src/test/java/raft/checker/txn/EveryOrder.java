@@ -28,7 +28,6 @@ final class EveryOrder {
         this.level = level;
     }
 
-    /** Does not support read committed. */
     static boolean isValid(History history, Isolation level) {
         Map<Long, Txn> txns = new HashMap<>();
         for (HistoryEvent event : history.events()) {
@@ -61,11 +60,7 @@ final class EveryOrder {
             boolean tooEarly =
                     level == Isolation.STRICT_SERIALIZABLE
                             && left.stream().anyMatch(other -> other.end < next.begin);
-            var snapshots =
-                    level == Isolation.SNAPSHOT_ISOLATION ? states : List.of(states.getLast());
-            if (tooEarly
-                    || snapshots.stream()
-                            .noneMatch(snapshot -> fits(next, snapshot, states.getLast()))) {
+            if (tooEarly || !canCommit(next, states)) {
                 continue;
             }
             Map<Value, List<Value>> after = new HashMap<>(states.getLast());
@@ -77,6 +72,38 @@ final class EveryOrder {
             }
         }
         return false;
+    }
+
+    private boolean canCommit(Txn txn, List<Map<Value, List<Value>>> states) {
+        Map<Value, List<Value>> latest = states.getLast();
+        return switch (level) {
+            case STRICT_SERIALIZABLE, SERIALIZABLE -> fits(txn, latest, latest);
+            case SNAPSHOT_ISOLATION -> states.stream().anyMatch(state -> fits(txn, state, latest));
+            case READ_COMMITTED -> !txn.ok || readsOnlyCommitted(txn, states);
+        };
+    }
+
+    /** Each read has any committed list, and then as many of its own appends as it likes. */
+    private static boolean readsOnlyCommitted(Txn txn, List<Map<Value, List<Value>>> states) {
+        Map<Value, List<Value>> own = new HashMap<>();
+        for (TxnStep step : txn.steps) {
+            List<Value> appended = own.getOrDefault(step.key(), List.of());
+            if (step.isRead()
+                    && states.stream()
+                            .map(state -> state.getOrDefault(step.key(), List.of()))
+                            .noneMatch(list -> isShown(step.elements(), list, appended))) {
+                return false;
+            }
+            apply(step, own);
+        }
+        return true;
+    }
+
+    private static boolean isShown(List<Value> read, List<Value> committed, List<Value> own) {
+        List<Value> all = Stream.concat(committed.stream(), own.stream()).toList();
+        return read.size() >= committed.size()
+                && read.size() <= all.size()
+                && read.equals(all.subList(0, read.size()));
     }
 
     private static boolean fits(

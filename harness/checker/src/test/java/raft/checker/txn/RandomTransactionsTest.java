@@ -44,7 +44,7 @@ class RandomTransactionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"STRICT_SERIALIZABLE", "SERIALIZABLE", "SNAPSHOT_ISOLATION"})
+    @EnumSource
     void everyVerdictIsThatOfBruteForce(Isolation level) {
         int violations = 0;
         for (int seed = 0; seed < HISTORIES; seed++) {
