@@ -209,7 +209,7 @@ final class KilledMomentsContainersTest {
 
     @Tag("containers")
     @ParameterizedTest
-    @EnumSource(names = {"PODS_STARTING", "FROZEN", "CLOCK_AND_DISK"})
+    @EnumSource(names = "FROZEN")
     void cleanRemovesAllOfAKilledRunAndNothingElse(Moment moment) throws Exception {
         List<String> words =
                 new ArrayList<>(

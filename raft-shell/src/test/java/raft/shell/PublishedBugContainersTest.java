@@ -13,6 +13,7 @@ import java.nio.file.Path;
 
 /** Checks that the lab still finds the Hazelcast bug that docs/track-record.md describes. */
 @Tag("containers")
+@Tag("nightly")
 final class PublishedBugContainersTest {
     @TempDir private Path folder;
 

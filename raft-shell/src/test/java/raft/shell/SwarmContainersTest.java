@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  * One engine dies in the middle. The verdicts must be the same as on a single machine.
  */
 @Tag("containers")
-@Tag("apart")
+@Tag("nightly")
 final class SwarmContainersTest {
     private static final String SWARM = CommandRun.HOME.resolve("docker/swarm").toString();
     private static final String BASE = "raftlab-test/lab-base";

@@ -101,6 +101,7 @@ final class TestCommandContainersTest {
     }
 
     /** Clients, status requests, messages between nodes and a restarted node all use TLS. */
+    @Tag("nightly")
     @Test
     void nodesAndClientsThatSpeakTlsAreTestedLikeOthers() throws Exception {
         String options =

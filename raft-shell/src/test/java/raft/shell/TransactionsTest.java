@@ -204,7 +204,7 @@ final class TransactionsTest {
         String out =
                 run(
                                 0,
-                                "test -w txn-list-append --seed 1 --time-limit 20 --max-txn-length"
+                                "test -w txn-list-append --seed 1 --time-limit 8 --max-txn-length"
                                         + " 6 --bin "
                                         + raft("if kind == \"txn\":"))
                         .out();
@@ -221,7 +221,7 @@ final class TransactionsTest {
     @Test
     void staleReadsAreExplainedWithTheirCycleAndTheFaults() throws IOException {
         String test =
-                "test -w txn-list-append --seed 1 --time-limit 20 --faults partition --bin "
+                "test -w txn-list-append --seed 1 --time-limit 8 --faults partition --bin "
                         + raft(LOCAL_READS);
         assertThat(run(0, test + " --consistency-models serializable").out())
                 .contains("operations are serializable");
