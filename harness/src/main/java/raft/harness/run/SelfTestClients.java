@@ -113,15 +113,8 @@ final class SelfTestClients {
         long startNanos = cluster.nowNanos();
         List<Invocation> patient = new ArrayList<>();
         for (String node : cluster.nodes()) {
-            Operation one = attempts.get();
             patient.add(
-                    new Invocation(
-                            ++lastProcess,
-                            node,
-                            one.f(),
-                            one.key(),
-                            one.value(),
-                            timeoutNanos + PATIENT_NANOS));
+                    invocation(attempts.get(), ++lastProcess, node, timeoutNanos + PATIENT_NANOS));
         }
         int before = events.size();
         send(patient);
@@ -136,9 +129,8 @@ final class SelfTestClients {
             throw new WrongException(
                     String.format(
                             Locale.ROOT,
-                            "%s %s takes %.1f s, but clients give up after %d ms (--timeout); add"
+                            "one %s takes %.1f s, but clients give up after %d ms (--timeout); add"
                                     + " --timeout %ds, and lower --rate",
-                            name.equals("append") ? "an" : "a",
                             name,
                             nanos / 1e9,
                             timeoutNanos / 1_000_000,
@@ -157,16 +149,14 @@ final class SelfTestClients {
         for (Operation one : operations) {
             int number = (firstClient + asked.size()) % Math.max(2, nodes.size());
             long process = processes.computeIfAbsent(number, ignored -> ++lastProcess);
-            asked.add(
-                    new Invocation(
-                            process,
-                            nodes.get(number % nodes.size()),
-                            one.f(),
-                            one.key(),
-                            one.value(),
-                            timeoutNanos));
+            asked.add(invocation(one, process, nodes.get(number % nodes.size()), timeoutNanos));
         }
         return send(asked);
+    }
+
+    private static Invocation invocation(
+            Operation one, long process, String node, long timeoutNanos) {
+        return new Invocation(process, node, one.f(), one.key(), one.value(), timeoutNanos);
     }
 
     private List<Completion.Operation> send(List<Invocation> asked) throws InterruptedException {
