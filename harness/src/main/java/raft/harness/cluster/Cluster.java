@@ -83,6 +83,11 @@ public interface Cluster extends AutoCloseable {
         return -1;
     }
 
+    /** Returns how long it may take to restart all nodes one by one, or 0 if that is quick. */
+    default long longestRestartMillis() {
+        return 0;
+    }
+
     /** Returns whether the lab's own code decides what a client's timeout means. */
     default boolean handlesTimeouts() {
         return false;
@@ -122,6 +127,11 @@ public interface Cluster extends AutoCloseable {
      * complete after {@link #healAll}.
      */
     default List<String> crashes() {
+        return List.of();
+    }
+
+    /** Returns what the user should know about the lab's treatment of the nodes. */
+    default List<String> warnings() {
         return List.of();
     }
 

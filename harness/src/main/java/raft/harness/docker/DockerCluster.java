@@ -103,7 +103,7 @@ public final class DockerCluster extends HostCluster {
                                         ? Presence.ACCEPTS
                                         : Presence.STATUS_PORT,
                         forwarding,
-                        equipment.files()));
+                        equipment));
         this.containers = containers;
     }
 

@@ -137,7 +137,8 @@ final class PodHost implements NodeHost, NodeControl {
 
     @Override
     public void stop(int seconds) {
-        run(engine.commands().stopContainerCmd(pod.nodeContainer()).withTimeout(seconds));
+        // The wait may be longer than the limit for a command's answer.
+        run(engine.streams().stopContainerCmd(pod.nodeContainer()).withTimeout(seconds));
     }
 
     @Override

@@ -3,11 +3,18 @@ package raft.harness.host;
 import raft.harness.faults.Needs;
 
 /**
- * How to prepare real nodes for faults of clocks and disks.
+ * How to prepare real nodes for faults.
  *
  * @param files a pattern for the files that faults may damage; "" to choose among those that a node
  *     wrote
+ * @param shutdownMillis how long a node may take to end after SIGTERM
  */
-public record Equipment(Needs needs, String files) {
+public record Equipment(Needs needs, String files, long shutdownMillis) {
+    public static final long SHUTDOWN_MILLIS = 10_000;
+
     public static final Equipment NONE = new Equipment(Needs.NONE, "");
+
+    public Equipment(Needs needs, String files) {
+        this(needs, files, SHUTDOWN_MILLIS);
+    }
 }

@@ -45,7 +45,6 @@ public abstract class HostCluster extends ObservedCluster {
      * @param startupTimeoutMillis how long a node may take from its start to its first answer
      * @param presence how the lab sees that a node is up
      * @param forwarding null if the nodes need no forwarded ports
-     * @param damagedFiles see {@link Equipment#files}
      */
     public record Settings(
             SystemUnderTest system,
@@ -53,7 +52,7 @@ public abstract class HostCluster extends ObservedCluster {
             long startupTimeoutMillis,
             Presence presence,
             Forwarding.@Nullable Mode forwarding,
-            String damagedFiles) {}
+            Equipment equipment) {}
 
     /** What shows that a node is up. */
     public enum Presence {
@@ -328,6 +327,17 @@ public abstract class HostCluster extends ObservedCluster {
                                                 new Completion.FaultChange(
                                                         fault, injected, found)));
         assert reported != null;
+    }
+
+    @Override
+    public long longestRestartMillis() {
+        return nodes().size()
+                * (settings.equipment.shutdownMillis() + settings.startupTimeoutMillis);
+    }
+
+    @Override
+    public List<String> warnings() {
+        return injector.warnings();
     }
 
     @Override

@@ -147,18 +147,14 @@ final class Injector implements AutoCloseable {
                         statuses);
         for (NodeHost host : hosts) {
             NodeProcess process =
-                    new NodeProcess(
-                            host,
-                            statuses,
-                            options.startupTimeoutMillis(),
-                            () -> isEndangered(host.node()));
+                    new NodeProcess(host, statuses, options, () -> isEndangered(host.node()));
             nodes.put(
                     host.node(),
                     new Node(
                             host,
                             process,
                             new Disks(host, process),
-                            new DamagedFiles(host, process, options.damagedFiles()),
+                            new DamagedFiles(host, process, options.equipment().files()),
                             new Launched(host, statuses),
                             host.process().limits(),
                             new Lane("faults-" + host.node()),
@@ -251,8 +247,7 @@ final class Injector implements AutoCloseable {
             case FaultAction.Kill(var names) -> healOnEach(names, n -> n.process.restart(id));
             case FaultAction.Stop(var names) -> healOnEach(names, n -> n.process.restart(id));
             case FaultAction.Pause(var names) -> healOnEach(names, n -> n.process.resume(id));
-            case FaultAction.RollingRestart ignored ->
-                    CompletableFuture.completedFuture(NOTHING_LEFT);
+            case FaultAction.RollingRestart(var names) -> endRoll(id, names);
             case FaultAction.ClockReset ignored -> CompletableFuture.completedFuture(NOTHING_LEFT);
             case FaultAction.Clock clock ->
                     stopAlternating(
@@ -339,6 +334,10 @@ final class Injector implements AutoCloseable {
 
     public List<String> crashes() {
         return List.copyOf(crashes);
+    }
+
+    public List<String> warnings() {
+        return nodes.values().stream().flatMap(node -> node.process.warnings()).toList();
     }
 
     private boolean isEndangered(String node) {
@@ -526,21 +525,30 @@ final class Injector implements AutoCloseable {
         return node;
     }
 
+    /** Restarts one node after another. If a node does not return, the others keep running. */
     private CompletableFuture<FaultOutcome> roll(long id, List<String> names) {
-        CompletableFuture<List<FaultOutcome>> done =
-                CompletableFuture.completedFuture(new ArrayList<>());
-        for (String name : names) {
-            done =
-                    done.thenCompose(
-                            before ->
-                                    onEach(List.of(name), n -> n.process.bounce(id, () -> {}))
-                                            .thenApply(
-                                                    outcome -> {
-                                                        before.add(outcome);
-                                                        return before;
-                                                    }));
-        }
-        return done.thenApply(Findings::all);
+        Node first = node(names.getFirst());
+        List<String> rest = names.subList(1, names.size());
+        return first.lane
+                .submit(() -> first.process.bounce(id, () -> {}))
+                .thenCompose(
+                        outcome ->
+                                rest.isEmpty() || first.process.hasNotReturned(id)
+                                        ? CompletableFuture.completedFuture(outcome)
+                                        : roll(id, rest)
+                                                .thenApply(
+                                                        others ->
+                                                                Findings.all(
+                                                                        List.of(outcome, others))));
+    }
+
+    /** Gives a node that did not return from a rolling restart another chance. */
+    private CompletableFuture<FaultOutcome> endRoll(long id, List<String> names) {
+        List<String> missing =
+                names.stream().filter(name -> node(name).process.hasNotReturned(id)).toList();
+        return missing.isEmpty()
+                ? CompletableFuture.completedFuture(NOTHING_LEFT)
+                : healOnEach(missing, n -> n.process.startIfEnded("is healed"));
     }
 
     /**

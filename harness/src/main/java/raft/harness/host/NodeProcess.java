@@ -11,8 +11,11 @@ import raft.harness.protocol.StatusProbe;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -26,7 +29,6 @@ final class NodeProcess {
     private static final int KILLED_EXIT_CODE = 137;
 
     private static final long KILL_MILLIS = 10_000;
-    private static final int STOP_SECONDS = 10;
 
     /** A node that is silent for this long counts as paused; a running one answers much faster. */
     private static final long SILENCE_MILLIS = 250;
@@ -45,11 +47,18 @@ final class NodeProcess {
     private final NodeHost host;
     private final StatusProbe statuses;
     private final long startupMillis;
+    private final int shutdownSeconds;
     private final TreeSet<Long> killedBy = new TreeSet<>();
     private final TreeSet<Long> pausedBy = new TreeSet<>();
 
     /** Faults whose pause ended early, because the paused process was killed and started again. */
     private final TreeSet<Long> overtaken = new TreeSet<>();
+
+    /** Faults that stopped the node in order to start it again, but did not get it back. */
+    private final Set<Long> unreturned = ConcurrentHashMap.newKeySet();
+
+    /** How often the lab has killed the node because it did not end after SIGTERM. */
+    private final AtomicInteger forcedEndCount = new AtomicInteger();
 
     /** Whether a fault would explain an exit of the process. Reset once a new process answers. */
     private boolean harmed;
@@ -77,12 +86,20 @@ final class NodeProcess {
      * @param isEndangered whether a fault gives the node a reason to end
      */
     NodeProcess(
-            NodeHost host, StatusProbe statuses, long startupMillis, BooleanSupplier isEndangered) {
+            NodeHost host,
+            StatusProbe statuses,
+            HostCluster.Settings settings,
+            BooleanSupplier isEndangered) {
         this.isEndangered = isEndangered;
         this.control = host.process();
         this.host = host;
         this.statuses = statuses;
-        this.startupMillis = startupMillis;
+        this.startupMillis = settings.startupTimeoutMillis();
+        this.shutdownSeconds =
+                Math.clamp(
+                        Math.ceilDiv(settings.equipment().shutdownMillis(), 1_000),
+                        1,
+                        Integer.MAX_VALUE);
     }
 
     FaultOutcome kill(long fault) {
@@ -94,7 +111,8 @@ final class NodeProcess {
     }
 
     /**
-     * Sends SIGTERM and gives the node ten seconds to exit. {@link #restart} starts the node again.
+     * Sends SIGTERM, and kills a node that does not exit in time. {@link #restart} starts the node
+     * again.
      */
     FaultOutcome stop(long fault) {
         return guarded(() -> stopNow(fault));
@@ -105,15 +123,45 @@ final class NodeProcess {
      * it answers a status request.
      */
     FaultOutcome bounce(long fault, WhileDown work) {
-        return guarded(
-                () -> {
-                    FaultOutcome stopped = stopNow(fault);
-                    if (stopped.status() != Status.INSTALLED) {
-                        return stopped;
-                    }
-                    work.run();
-                    return Findings.all(List.of(stopped, restartNow(fault)));
-                });
+        FaultOutcome stopped =
+                guarded(
+                        () -> {
+                            FaultOutcome outcome = stopNow(fault);
+                            if (outcome.status() == Status.INSTALLED) {
+                                work.run();
+                            }
+                            return outcome;
+                        });
+        if (!killedBy.contains(fault)) {
+            return stopped;
+        }
+        // The node returns even if its stop is not proven.
+        FaultOutcome started = restart(fault);
+        if (started.status() != Status.INSTALLED) {
+            unreturned.add(fault);
+        }
+        return Findings.all(List.of(stopped, started));
+    }
+
+    /**
+     * Returns whether {@link #bounce} has left the node without an answer. Any thread may call
+     * this.
+     */
+    boolean hasNotReturned(long fault) {
+        return unreturned.contains(fault);
+    }
+
+    /** Says how often the lab had to kill this node. Any thread may call this. */
+    Stream<String> warnings() {
+        int count = forcedEndCount.get();
+        return count == 0
+                ? Stream.empty()
+                : Stream.of(
+                        "the lab killed %s%s, because it had not ended %d s after SIGTERM; --shutdown gives it more time"
+                                .formatted(
+                                        host.node(),
+                                        count == 1 ? "" : " " + count + " times",
+                                        shutdownSeconds));
     }
 
     /**
@@ -390,16 +438,23 @@ final class NodeProcess {
         killedBy.add(fault);
         harmed = true;
         accounted = true;
-        control.stop(STOP_SECONDS);
+        long sinceNanos = System.nanoTime();
+        control.stop(shutdownSeconds);
+        boolean isLate =
+                System.nanoTime() - sinceNanos >= TimeUnit.SECONDS.toNanos(shutdownSeconds);
         State after = state();
         Long exitCode = after.exitCode();
-        boolean gentle = !after.running() && exitCode != null && exitCode != KILLED_EXIT_CODE;
+        boolean isForced = isLate && exitCode != null && exitCode == KILLED_EXIT_CODE;
+        if (isForced) {
+            forcedEndCount.incrementAndGet();
+        }
         boolean silent = portRefuses();
         return found(
-                gentle && silent ? Status.INSTALLED : Status.INDETERMINATE,
+                !after.running() && silent ? Status.INSTALLED : Status.INDETERMINATE,
                 "(process "
                         + before.pid()
-                        + ") got SIGTERM; "
+                        + ") got SIGTERM"
+                        + (isForced ? ", and SIGKILL " + shutdownSeconds + " s later; " : "; ")
                         + after.words()
                         + " with exit code "
                         + exitCode

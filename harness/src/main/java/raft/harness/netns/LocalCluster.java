@@ -1,5 +1,6 @@
 package raft.harness.netns;
 
+import raft.harness.host.Equipment;
 import raft.harness.host.Forwarding;
 import raft.harness.host.HostCluster;
 import raft.harness.system.SystemUnderTest;
@@ -26,14 +27,14 @@ public final class LocalCluster extends HostCluster {
             SystemUnderTest system,
             Forwarding.Mode mode,
             long startupMillis,
-            String damagedFiles,
+            Equipment equipment,
             Consumer<String> progress)
             throws IOException {
         LocalCluster cluster =
                 new LocalCluster(
                         hosts,
                         new Settings(
-                                system, null, startupMillis, Presence.LISTENS, mode, damagedFiles));
+                                system, null, startupMillis, Presence.LISTENS, mode, equipment));
         cluster.awaitForwarding();
         hosts.startNodes();
         cluster.awaitStart(progress);

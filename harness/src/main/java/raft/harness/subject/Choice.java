@@ -126,12 +126,16 @@ public record Choice(
     public record Nodes(
             Map<String, String> environment,
             @Nullable Duration startup,
+            @Nullable Duration shutdown,
             List<String> logFailures,
             boolean skipsSelfTest,
             @Nullable String files,
             @Nullable String data) {
         Equipment equipment(Setup setup) {
-            return new Equipment(setup.needs(), files == null ? "" : files);
+            return new Equipment(
+                    setup.needs(),
+                    files == null ? "" : files,
+                    shutdown == null ? Equipment.SHUTDOWN_MILLIS : shutdown.toMillis());
         }
 
         boolean isGiven() {
@@ -147,6 +151,8 @@ public record Choice(
             environment.forEach(
                     (name, value) -> ShellWords.add(words, "--env", name + "=" + value));
             ShellWords.add(words, "--startup", startup == null ? null : startup.toMillis() + "ms");
+            ShellWords.add(
+                    words, "--shutdown", shutdown == null ? null : shutdown.toMillis() + "ms");
             logFailures.forEach(pattern -> ShellWords.add(words, "--log-failure", pattern));
             ShellWords.add(words, "--files", files);
             ShellWords.add(words, "--data", data);

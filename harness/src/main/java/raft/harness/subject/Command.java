@@ -179,7 +179,7 @@ final class Command implements Subject {
                     new ClientSystem(system(), user),
                     mode,
                     startupMillis,
-                    choice.nodes().equipment(setup).files(),
+                    choice.nodes().equipment(setup),
                     setup.progress());
         } catch (IOException | RuntimeException e) {
             hosts.close();

@@ -48,7 +48,13 @@ public class SubjectOptions {
                     "--not-leader");
 
     public static final List<String> CONTAINERS =
-            List.of("--env", "--startup", "--log-failure", "--files", "--no-self-test");
+            List.of(
+                    "--env",
+                    "--startup",
+                    "--shutdown",
+                    "--log-failure",
+                    "--files",
+                    "--no-self-test");
 
     @Option(
             names = "--bin",
@@ -126,6 +132,13 @@ public class SubjectOptions {
     @Nullable Duration startup;
 
     @Option(
+            names = "--shutdown",
+            paramLabel = "DURATION",
+            converter = DurationOption.class,
+            description = "how long a node may take to end after SIGTERM (default: 10s)")
+    @Nullable Duration shutdown;
+
+    @Option(
             names = "--log-failure",
             paramLabel = "REGEX",
             description = "node output that counts as a violation; repeatable")
@@ -196,6 +209,7 @@ public class SubjectOptions {
                 new Choice.Nodes(
                         environment,
                         startup,
+                        shutdown,
                         logFailures.stream().map(Pattern::pattern).toList(),
                         skipsSelfTest,
                         files,

@@ -176,8 +176,8 @@ public final class Engine implements AutoCloseable {
         return commands;
     }
 
-    /** Client for log streams, shells and builds, which may stay silent indefinitely. */
-    DockerClient streams() {
+    /** Client for log streams, shells, builds and stops, which may stay silent indefinitely. */
+    public DockerClient streams() {
         return streams;
     }
 
