@@ -192,6 +192,49 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=lambda node, key, valu
         assertThat(project.toFile().list()).containsExactly("store.py");
     }
 
+    /** Restarts three nodes of the example one by one. */
+    private JsonNode restartRolling(String command, String options) throws IOException {
+        Path plan =
+                Files.writeString(
+                        folder.resolve("plan.json"),
+                        """
+                        {"schema": 3, "faults": [{"id": 1, "kind": "restart-rolling", "target": "any", "startMillis": 500, "endMillis": 1500}]}
+                        """);
+        Commands.Ended test =
+                test(
+                        "--nodes 3 --time-limit 3s --workdir %s --port {8000+index} --client %s --plan %s %s"
+                                .formatted(SOCKETS, SOCKETS.resolve("client.py"), plan, options),
+                        "--run",
+                        command);
+        assertThat(test.out()).as("%s", test).startsWith("{");
+        return JsonMapper.shared().readTree(test.out());
+    }
+
+    @Test
+    void nodeThatIgnoresSigtermIsKilledAndReturns() throws IOException {
+        JsonNode results =
+                restartRolling(
+                        "trap '' TERM; exec python3 node.py {index} {count}", "--shutdown 1s");
+        CommandRun.assertEachFaultIsProven(results);
+        assertThat(results.get("linearizability").asString()).isEqualTo("valid");
+        assertThat(results.get("warnings").toString())
+                .contains("the lab killed n3, because it had not ended 1 s after SIGTERM");
+        assertThat(results.get("repeat").asString()).contains("--shutdown 1000ms");
+    }
+
+    @Test
+    void rollingRestartEndsAtANodeThatDoesNotReturn() throws IOException {
+        JsonNode results =
+                restartRolling(
+                        "[ {index} = 0 ] && [ -e {data}/ran ] && exit 3; touch {data}/ran; exec"
+                                + " python3 node.py {index} {count}",
+                        "--shutdown 5s");
+        assertThat(results.get("verdict").asString()).isNotEqualTo("valid");
+        assertThat(results.get("faults").get(0).get("injectEvidence").toString())
+                .contains("n1")
+                .doesNotContain("n2", "n3");
+    }
+
     @Test
     void mistakesGetOneSentence() {
         assertThat(test("--run x --redis").err()).contains("--run needs --port");

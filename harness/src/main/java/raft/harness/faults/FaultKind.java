@@ -513,6 +513,22 @@ public enum FaultKind {
         return impossible;
     }
 
+    /** Returns the kinds that so few members would have to skip, with the reason. */
+    public static Map<FaultKind, String> impossibleAmong(int memberCount) {
+        return impossible(
+                action ->
+                        switch (action) {
+                            case FaultAction.LogDamage _ when memberCount < 3 ->
+                                    DamagedLogs.TOO_MANY + ", which takes three nodes";
+                            case FaultAction.RemoveVoter _, FaultAction.ReplaceVoter _
+                                    when memberCount < 3 ->
+                                    "at least two members must stay";
+                            case FaultAction.StartElection _ when memberCount < 2 ->
+                                    "there is no follower";
+                            default -> "";
+                        });
+    }
+
     /**
      * @throws IllegalArgumentException if the label is unknown; the message lists all kinds
      */

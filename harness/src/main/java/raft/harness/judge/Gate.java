@@ -8,7 +8,9 @@ import raft.harness.faults.Trigger;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A condition that a run must meet to count as evidence. A run in which nothing went wrong because
@@ -37,6 +39,9 @@ public record Gate(String name, boolean passed, String words) {
     private static final double DECIDED_SHARE_MIN = 0.1;
 
     private static final double OVERLAP_SHARE_MIN = 0.05;
+
+    /** So many overlapping operations are enough at any share. A fast store has a low share. */
+    private static final long OVERLAP_COUNT_ENOUGH = 20;
 
     /**
      * If some faults disable the leader for this long, at least one of them must lead to a new
@@ -69,10 +74,9 @@ public record Gate(String name, boolean passed, String words) {
      * @param planGiven whether the user chose the fault plan. If so, each of its faults must have
      *     started.
      * @param choice the requested kinds, families and recipes of faults. The lab must have seen
-     *     each take effect at least once. If the user chose "all", the cluster may skip some. The
-     *     lab must also have seen every fault end.
-     * @param ratePerSecond the requested rate, or 0 to skip the gates for rate and overlap
-     * @param concurrency number of client processes; with only one, operations cannot overlap
+     *     each take effect at least once. The lab must also have seen every fault end.
+     * @param namedRate the requests per second that the user asked for, or 0
+     * @param mustOverlap whether some operations must have run at the same time
      * @param nodeCount number of nodes; with a single one the leader cannot change
      */
     public static List<Gate> judge(
@@ -80,8 +84,8 @@ public record Gate(String name, boolean passed, String words) {
             List<String> functions,
             boolean planGiven,
             FaultChoice choice,
-            double ratePerSecond,
-            int concurrency,
+            double namedRate,
+            boolean mustOverlap,
             int nodeCount) {
         List<Gate> gates = new ArrayList<>();
         for (String f : functions) {
@@ -99,8 +103,8 @@ public record Gate(String name, boolean passed, String words) {
                 record.workloadNanos() == 0
                         ? 0
                         : record.workloadInvokedCount() / (record.workloadNanos() / 1e9);
-        if (ratePerSecond > 0) {
-            boolean reached = rate >= ratePerSecond * RATE_SHARE_MIN;
+        if (namedRate > 0) {
+            boolean reached = rate >= namedRate * RATE_SHARE_MIN;
             gates.add(
                     new Gate(
                             "rate",
@@ -109,20 +113,24 @@ public record Gate(String name, boolean passed, String words) {
                                     "clients sent %.0f of the requested %.0f operations per"
                                             + " second%s",
                                     rate,
-                                    ratePerSecond,
+                                    namedRate,
                                     reached ? "" : "; lower --rate or raise --concurrency")));
         }
-        if (concurrency > 1 && ratePerSecond > 0) {
+        if (mustOverlap) {
             gates.add(
                     new Gate(
                             "concurrent",
-                            record.overlappedShare() >= OVERLAP_SHARE_MIN,
+                            record.overlappedShare() >= OVERLAP_SHARE_MIN
+                                    || record.overlappedCount() >= OVERLAP_COUNT_ENOUGH,
                             String.format(
                                     "%.0f %% of operations overlapped another",
                                     record.overlappedShare() * 100)));
         }
         for (FaultChoice.Request request : choice.requests()) {
             gates.add(faultsProven(record, request));
+        }
+        if (record.faults().stream().anyMatch(RunRecord.FaultRecord::wasInstalled)) {
+            gates.add(faultsTested(record, choice));
         }
         if (!record.neverStarted().isEmpty()) {
             gates.add(new Gate(FAULTS_STARTED, !planGiven, neverStarted(record)));
@@ -143,12 +151,15 @@ public record Gate(String name, boolean passed, String words) {
     }
 
     /**
-     * Judges only the final phase: whether the final reads succeeded and the members' states could
-     * be compared.
+     * Judges only the final phase: whether the final reads and writes succeeded, and the members'
+     * states could be compared.
      */
     public static List<Gate> ofFinalPhase(RunRecord record) {
         List<Gate> gates = new ArrayList<>();
         gates.add(finalReads(record));
+        if (record.finalWrites.wanted() > 0) {
+            gates.add(finalWrites(record));
+        }
         FinalStates states = record.finalStates();
         if (states != null && states.isTold()) {
             gates.add(new Gate("states-compared", states.isComplete(), states.words()));
@@ -187,10 +198,7 @@ public record Gate(String name, boolean passed, String words) {
     }
 
     private static Gate faultsProven(RunRecord record, FaultChoice.Request request) {
-        List<RunRecord.FaultRecord> faults =
-                record.faults().stream()
-                        .filter(fault -> request.allKinds().contains(fault.planned.kind()))
-                        .toList();
+        List<RunRecord.FaultRecord> faults = faultsOf(record, request).toList();
         List<RunRecord.FaultRecord> active =
                 faults.stream().filter(RunRecord.FaultRecord::wasInstalled).toList();
         List<RunRecord.FaultRecord> proven =
@@ -230,8 +238,63 @@ public record Gate(String name, boolean passed, String words) {
         boolean mayLackEffect =
                 request.allKinds().stream()
                         .allMatch(kind -> kind.family() == FaultKind.Family.CLOCK);
-        boolean enough = met || ((onlySkipped || mayLackEffect) && !request.insisted());
+        boolean enough = met || (mayLackEffect && !request.insisted());
         return new Gate(request.label() + "-proven", enough && unhealed == 0, words);
+    }
+
+    private static Stream<RunRecord.FaultRecord> faultsOf(
+            RunRecord record, FaultChoice.Request request) {
+        return record.faults().stream()
+                .filter(fault -> request.allKinds().contains(fault.planned.kind()));
+    }
+
+    /**
+     * A proven fault tests something only if it meets a request, and the store answers afterwards.
+     */
+    private static Gate faultsTested(RunRecord record, FaultChoice choice) {
+        List<String> idle =
+                choice.requests().stream()
+                        .filter(
+                                request ->
+                                        faultsOf(record, request)
+                                                .anyMatch(RunRecord.FaultRecord::wasInstalled))
+                        .filter(request -> !wasTested(record, request))
+                        .map(FaultChoice.Request::label)
+                        .toList();
+        return new Gate(
+                "faults-tested",
+                idle.isEmpty(),
+                String.format(
+                        Locale.ROOT,
+                        "%d operations succeeded during faults, and %d after them%s",
+                        record.successesDuringFaults(),
+                        record.successesAfterFaults(),
+                        idle.isEmpty()
+                                ? ""
+                                : "; no "
+                                        + String.join(" or ", idle)
+                                        + " fault both met a request and was followed by a"
+                                        + " success"));
+    }
+
+    private static boolean wasTested(RunRecord record, FaultChoice.Request request) {
+        return faultsOf(record, request).anyMatch(RunRecord.FaultRecord::wasTested);
+    }
+
+    /**
+     * Returns the requested families, kinds and recipes that a run did not test.
+     *
+     * @param asked the faults that the user asked for, including the impossible ones
+     * @param planned the part of them that the plan was made from
+     */
+    public static List<String> neverTested(
+            RunRecord record, FaultChoice asked, FaultChoice planned) {
+        List<String> tested =
+                planned.requests().stream()
+                        .filter(request -> wasTested(record, request))
+                        .map(FaultChoice.Request::label)
+                        .toList();
+        return asked.labels().stream().filter(label -> !tested.contains(label)).toList();
     }
 
     private static boolean faultsHitNoData(RunRecord record) {
@@ -299,17 +362,29 @@ public record Gate(String name, boolean passed, String words) {
     }
 
     private static Gate finalReads(RunRecord record) {
-        boolean done =
-                record.finalReadsWanted() >= 0
-                        && record.finalReadsDone() == record.finalReadsWanted();
+        RunRecord.Tally reads = record.finalReads;
         String words =
-                record.finalReadsWanted() < 0
-                        ? "the final reads never began"
-                        : record.finalReadsDone()
+                reads.hasBegun()
+                        ? reads.done()
                                 + " of "
-                                + record.finalReadsWanted()
+                                + reads.wanted()
                                 + " keys were read after all faults were gone"
-                                + (record.stuckNanos > 0 ? "; the cluster seems to be stuck" : "");
-        return new Gate("final-reads", done, words);
+                                + (!reads.isComplete() && record.stuckNanos > 0
+                                        ? "; the cluster seems to be stuck"
+                                        : "")
+                        : "the final reads never began";
+        return new Gate("final-reads", reads.isComplete(), words);
+    }
+
+    private static Gate finalWrites(RunRecord record) {
+        RunRecord.Tally writes = record.finalWrites;
+        return new Gate(
+                "final-writes",
+                writes.isComplete(),
+                writes.done()
+                        + " of "
+                        + writes.wanted()
+                        + " keys were written after all faults were gone"
+                        + (record.stuckNanos > 0 ? "; " + record.lastWrite() : ""));
     }
 }

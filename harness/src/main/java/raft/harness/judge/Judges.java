@@ -46,6 +46,17 @@ public final class Judges {
                             ? List.of()
                             : Acknowledged.lost(run.history(), run.startMillis());
 
+    /** Finds the acknowledged appends of transactions that are gone after the last heal. */
+    public static final Judge DURABILITY =
+            run ->
+                    run.history() == null || run.record().healedNanos() < 0
+                            ? List.of()
+                            : List.of(
+                                    LostAppends.judge(
+                                            run.history(),
+                                            run.record().healedNanos(),
+                                            run.startMillis()));
+
     /** All judgments of a run, in the order of the judges. */
     public record Decision(List<Judgment> all) {
         /** Returns the verdict: the worst judgment, and the first of equally bad ones. */

@@ -22,6 +22,10 @@ public final class Rules {
             safety(
                     "isolation",
                     "Transactions must keep the level of isolation that the workload names.");
+    public static final Rule DURABLE_WRITES =
+            safety(
+                    "durable writes",
+                    "An acknowledged write must survive every fault, at every level of isolation.");
     public static final Rule CRASH =
             safety("crash", "A node must not crash, or stop because it found a bug in itself.");
     public static final Rule PROGRAM =
@@ -306,6 +310,7 @@ public final class Rules {
                         NONE,
                         LINEARIZABILITY,
                         ISOLATION,
+                        DURABLE_WRITES,
                         CRASH,
                         PROGRAM,
                         LOG_LINE,

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Outcomes;
 import raft.harness.faults.ActiveFault;
@@ -16,11 +17,13 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What the interpreter saw during a run. The verdict is based on this evidence.
@@ -50,17 +53,13 @@ public final class RunRecord {
         public long healedNanos = -1;
         public long termAtHeal;
 
-        /**
-         * Longest time without a successful operation, from the fault's start to the first success
-         * after its end.
-         */
-        public long longestUnavailableNanos;
+        public final Outages outages;
 
-        /**
-         * Time from the fault's end to the first success of an operation started after it; -1 if
-         * there was none.
-         */
-        public long recoveryNanos = -1;
+        /** Number of operations that succeeded while the fault was active. */
+        public long successCount;
+
+        /** Whether a request was under way while the fault was active. */
+        boolean metRequest;
 
         public @Nullable FaultOutcome injected;
         public @Nullable FaultOutcome healed;
@@ -80,6 +79,7 @@ public final class RunRecord {
             this.mustElect = mustElect;
             this.isBlind = isBlind;
             this.askedNanos = askedNanos;
+            this.outages = Outages.from(askedNanos);
         }
 
         /**
@@ -94,6 +94,11 @@ public final class RunRecord {
         /** Returns whether the fault's action was proven, even if it may have missed the leader. */
         public boolean wasInstalled() {
             return injected != null && injected.status() == FaultOutcome.Status.INSTALLED;
+        }
+
+        /** Returns whether the fault was proven, met a request, and was followed by a success. */
+        boolean wasTested() {
+            return wasInstalled() && metRequest && outages.any().isOver();
         }
 
         /** Returns whether the cluster skipped the fault because it could not be injected. */
@@ -127,11 +132,24 @@ public final class RunRecord {
     /** When a node became the leader of a term, or was first seen leading it. */
     public record LeaderChange(long timeNanos, String leader, long term) {}
 
+    /** How many operations or keys of a round after the last heal are done. */
+    public record Tally(int done, int wanted) {
+        public static final Tally NOT_BEGUN = new Tally(0, -1);
+
+        public boolean isComplete() {
+            return done == wanted;
+        }
+
+        boolean hasBegun() {
+            return wanted >= 0;
+        }
+    }
+
     public long workloadNanos;
-    public long healedNanos = -1;
-    long totalNanos;
-    public int finalReadsWanted = -1;
-    public int finalReadsDone;
+    public Tally finalReads = Tally.NOT_BEGUN;
+    public Tally finalWrites = Tally.NOT_BEGUN;
+    private long healedNanos = -1;
+    private long totalNanos;
 
     /**
      * How long clients waited in vain while no fault was active; 0 if the cluster never got stuck.
@@ -160,11 +178,13 @@ public final class RunRecord {
     private final Set<String> unsupported = new TreeSet<>();
 
     private final Silences silences = new Silences();
+    private final Laggards laggards = new Laggards();
+    private final Outages outages = Outages.from(0);
     private final Map<Long, FaultRecord> faults = new LinkedHashMap<>();
 
     private List<PlannedFault> neverStarted = List.of();
 
-    /** Faults that are active, or healed but not yet followed by a successful operation. */
+    /** Faults that are active, or healed but not yet followed by a successful write and read. */
     private final List<FaultRecord> unrecovered = new ArrayList<>();
 
     private final List<LeaderChange> leaderChanges = new ArrayList<>();
@@ -173,14 +193,22 @@ public final class RunRecord {
     private @Nullable FinalStates finalStates;
     private long workloadInvokedCount;
     private long overlappedCount;
-    private long lastOkNanos;
-    private long longestUnavailableNanos;
-    private long firstOkAfterHealNanos = -1;
+    private int outstandingCount;
+    private boolean sentRead;
+    private boolean sentWrite;
+    private long successesDuringFaults;
+    private long successesAfterFaults;
     private long firstOkNanos = -1;
     private long firstWriteNanos = Long.MAX_VALUE;
+    private long lastWriteNanos = -1;
 
-    public void invoked(String f, int outstandingCount) {
+    public void invoked(Invocation asked) {
+        String f = asked.f();
         countOne(f, Type.INVOKE);
+        outstandingCount++;
+        sentRead |= asked.isRead();
+        sentWrite |= !asked.isRead();
+        unrecovered.forEach(fault -> fault.metRequest |= fault.healedNanos < 0);
         if (workloadNanos > 0) {
             return; // The workload is over, so this is one of the reads at the end of the run.
         }
@@ -191,8 +219,9 @@ public final class RunRecord {
         }
     }
 
-    public void completed(HistoryEvent event, HistoryEvent invocation) {
+    public void completed(HistoryEvent event, HistoryEvent invocation, boolean isRead) {
         countOne(event.f(), event.type());
+        outstandingCount--;
         silences.completed(event, invocation);
         if (Outcomes.Ending.NOT_SUPPORTED.isIn(event.error()) && !event.f().equals("cas")) {
             unsupported.add(event.f());
@@ -202,7 +231,7 @@ public final class RunRecord {
         }
         if (event.error() != null) {
             errors.merge(
-                    event.type().name().toLowerCase(java.util.Locale.ROOT) + ": " + event.error(),
+                    event.type().name().toLowerCase(Locale.ROOT) + ": " + event.error(),
                     1L,
                     Long::sum);
         }
@@ -211,19 +240,35 @@ public final class RunRecord {
             decidedCounts.merge(event.f(), 1L, Long::sum);
         }
         if (event.type() == Type.OK) {
-            longestUnavailableNanos =
-                    Math.max(longestUnavailableNanos, event.timeNanos() - lastOkNanos);
-            unrecovered.removeIf(fault -> recovered(fault, event.timeNanos(), invocation));
-            lastOkNanos = event.timeNanos();
-            if (firstOkNanos < 0) {
-                firstOkNanos = event.timeNanos();
-            }
-            if (healedNanos >= 0
-                    && firstOkAfterHealNanos < 0
-                    && invocation.timeNanos() >= healedNanos) {
-                firstOkAfterHealNanos = event.timeNanos();
-            }
+            succeeded(isRead, invocation.timeNanos(), event.timeNanos());
         }
+    }
+
+    private void succeeded(boolean isRead, long invokedNanos, long nanos) {
+        firstOkNanos = firstOkNanos < 0 ? nanos : firstOkNanos;
+        if (!isRead) {
+            firstWriteNanos = Math.min(firstWriteNanos, nanos);
+            lastWriteNanos = nanos;
+        }
+        outages.succeeded(isRead, invokedNanos, nanos);
+        for (FaultRecord fault : unrecovered) {
+            fault.outages.succeeded(isRead, invokedNanos, nanos);
+            fault.successCount += fault.healedNanos < 0 ? 1 : 0;
+        }
+        if (hasActiveFault()) {
+            successesDuringFaults++;
+        } else if (!faults.isEmpty()) {
+            successesAfterFaults++;
+        }
+        unrecovered.removeIf(
+                fault ->
+                        (!sentWrite || fault.outages.writes().isOver())
+                                && (!sentRead || fault.outages.reads().isOver()));
+    }
+
+    /** Returns whether a fault was asked for, and its heal has not ended. */
+    public boolean hasActiveFault() {
+        return unrecovered.stream().anyMatch(fault -> fault.healedNanos < 0);
     }
 
     /**
@@ -235,33 +280,39 @@ public final class RunRecord {
                 || Outcomes.Ending.COMPARE_FAILED.error("").equals(event.error());
     }
 
-    private boolean recovered(FaultRecord fault, long nanos, HistoryEvent invocation) {
-        fault.longestUnavailableNanos =
-                Math.max(
-                        fault.longestUnavailableNanos,
-                        nanos - Math.max(lastOkNanos, fault.askedNanos));
-        if (fault.healedNanos < 0 || invocation.timeNanos() < fault.healedNanos) {
-            return false;
-        }
-        fault.recoveryNanos = nanos - fault.healedNanos;
-        return true;
+    /** Records that all faults are gone. */
+    public void healed(long nanos) {
+        healedNanos = nanos;
+        outages.forEach(outage -> outage.healed(nanos));
+    }
+
+    /** Returns when all faults were gone; -1 if the run ended earlier. */
+    long healedNanos() {
+        return healedNanos;
     }
 
     /**
-     * Completes the record at the end of the run. If nothing succeeded after the last heal, the
-     * time since the last success counts as unavailable.
+     * Records that the final writes begin. Since the first final read succeeded, the store has been
+     * waiting for the lab, so that time is no outage.
+     */
+    public void beginFinalWrites(long nanos) {
+        if (outages.reads().isOver()) {
+            long fromNanos = healedNanos + outages.reads().recoveryNanos();
+            openOutages().forEach(one -> one.writes().excuse(fromNanos, nanos));
+        }
+    }
+
+    /**
+     * Completes the record at the end of the run. If operations did not return after a heal, the
+     * time since their last success counts as an outage.
      */
     public void ended(long nanos) {
         totalNanos = nanos;
-        if (firstOkAfterHealNanos < 0) {
-            longestUnavailableNanos = Math.max(longestUnavailableNanos, nanos - lastOkNanos);
-        }
-        for (FaultRecord fault : unrecovered) {
-            fault.longestUnavailableNanos =
-                    Math.max(
-                            fault.longestUnavailableNanos,
-                            nanos - Math.max(lastOkNanos, fault.askedNanos));
-        }
+        openOutages().forEach(one -> one.forEach(outage -> outage.lastedUntil(nanos)));
+    }
+
+    private Stream<Outages> openOutages() {
+        return Stream.concat(Stream.of(outages), unrecovered.stream().map(fault -> fault.outages));
     }
 
     private void countOne(String f, Type type) {
@@ -283,13 +334,9 @@ public final class RunRecord {
         FaultRecord fault =
                 new FaultRecord(
                         planned, resolved, leader, leaderTerm, mustElect, isBlind, askedNanos);
+        fault.metRequest = outstandingCount > 0;
         faults.put(planned.id(), fault);
         unrecovered.add(fault);
-    }
-
-    /** Records that a client learned that its write succeeded. */
-    public void acknowledged(long nanos) {
-        firstWriteNanos = Math.min(firstWriteNanos, nanos);
     }
 
     /** Returns whether any write has succeeded. */
@@ -325,7 +372,16 @@ public final class RunRecord {
         } else {
             fault.healed = change.outcome();
             fault.healedNanos = nanos;
+            fault.outages.forEach(outage -> outage.healed(nanos));
         }
+    }
+
+    /**
+     * Returns when the injection of a fault was asked for, or its heal if that was asked for too.
+     */
+    public long lastAskedNanos(long faultId) {
+        FaultRecord fault = fault(faultId);
+        return Math.max(fault.askedNanos, fault.healAskedNanos);
     }
 
     /** Returns whether an injection took effect, but may have hit another node than the leader. */
@@ -397,6 +453,10 @@ public final class RunRecord {
         return silences;
     }
 
+    public Laggards laggards() {
+        return laggards;
+    }
+
     public List<FaultRecord> faults() {
         return List.copyOf(faults.values());
     }
@@ -453,17 +513,32 @@ public final class RunRecord {
         return workloadInvokedCount == 0 ? 0 : (double) overlappedCount / workloadInvokedCount;
     }
 
-    /** Returns the longest time without a successful operation. */
-    public long longestUnavailableNanos() {
-        return longestUnavailableNanos;
+    long overlappedCount() {
+        return overlappedCount;
     }
 
-    /**
-     * Returns the time from the end of the last heal to the first success of an operation started
-     * after it; -1 if there was none.
-     */
-    public long recoveryNanos() {
-        return firstOkAfterHealNanos < 0 ? -1 : firstOkAfterHealNanos - healedNanos;
+    long successesDuringFaults() {
+        return successesDuringFaults;
+    }
+
+    /** Returns the number of successes after the first fault, while no fault was active. */
+    long successesAfterFaults() {
+        return successesAfterFaults;
+    }
+
+    /** Returns the outages of the whole run. */
+    public Outages outages() {
+        return outages;
+    }
+
+    /** Returns whether clients sent both reads and writes. */
+    public boolean sentReadsAndWrites() {
+        return sentRead && sentWrite;
+    }
+
+    /** Says when the last write succeeded. Call it only if the store {@link #hadData}. */
+    String lastWrite() {
+        return String.format(Locale.ROOT, "no write succeeded after %.1f s", lastWriteNanos / 1e9);
     }
 
     /**
@@ -482,15 +557,6 @@ public final class RunRecord {
         return totalNanos;
     }
 
-    /** Returns the number of operations in the final phase; -1 if it never began. */
-    public int finalReadsWanted() {
-        return finalReadsWanted;
-    }
-
-    public int finalReadsDone() {
-        return finalReadsDone;
-    }
-
     /**
      * Returns a violation if the cluster was stuck, between two faults or in the final phase. A
      * cluster that does not have the workload's operations is not stuck.
@@ -505,10 +571,6 @@ public final class RunRecord {
                             + String.join(" and ", unsupported)
                             + "; choose another --workload");
         }
-        String progress =
-                finalReadsWanted < 0
-                        ? "accepted no write"
-                        : "served " + finalReadsDone + " of " + finalReadsWanted + " final reads";
         return Judgment.violation(
                 Rules.LIVENESS,
                 "liveness: The cluster is stuck. In "
@@ -520,7 +582,23 @@ public final class RunRecord {
                                         + (stuckWithout.size() == 1 ? " was" : " were")
                                         + " cut off")
                         + ", it "
-                        + progress
+                        + progress()
                         + (standstill.isEmpty() ? "" : ". " + standstill));
+    }
+
+    /** Says how far a stuck cluster came. */
+    private String progress() {
+        if (!finalReads.hasBegun()) {
+            return "accepted no write";
+        }
+        if (!finalReads.isComplete()) {
+            return "served " + finalReads.done + " of " + finalReads.wanted + " final reads";
+        }
+        return "served reads, but only "
+                + finalWrites.done
+                + " of "
+                + finalWrites.wanted
+                + " final writes; "
+                + lastWrite();
     }
 }

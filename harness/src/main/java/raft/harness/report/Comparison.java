@@ -1,10 +1,11 @@
 package raft.harness.report;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.judge.Outcome;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 
 /** The results of two runs side by side, for example of two versions of one system. */
 public final class Comparison {
@@ -25,6 +26,14 @@ public final class Comparison {
                 row("  failed", count(left, "fail"), count(right, "fail")),
                 row("  unknown", count(left, "info"), count(right, "info")),
                 row("longest outage", outage(left), outage(right)),
+                row(
+                        "  of writes",
+                        outage(left.availability().writes()),
+                        outage(right.availability().writes())),
+                row(
+                        "  of reads",
+                        outage(left.availability().reads()),
+                        outage(right.availability().reads())),
                 row("leaders seen", left.leaders().size(), right.leaders().size()),
                 row("run", run(left), run(right)));
     }
@@ -46,8 +55,11 @@ public final class Comparison {
     }
 
     private static String outage(Results results) {
-        long millis = results.availability().longestUnavailableMillis();
-        return millis < 0 ? "-" : String.format(Locale.ROOT, "%.1f s", millis / 1e3);
+        return Summary.seconds(results.availability().longestUnavailableMillis());
+    }
+
+    private static String outage(Results.@Nullable Outage outage) {
+        return Summary.seconds(outage == null ? -1 : outage.longestUnavailableMillis());
     }
 
     private static String run(Results results) {

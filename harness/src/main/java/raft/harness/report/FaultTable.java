@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The faults of a run as a table for the terminal. */
+/** The faults of a run as a table for the terminal. Of writes and reads, it shows the worse. */
 final class FaultTable {
     /** More faults get one row for each kind. The report lists them all. */
     private static final int ROWS_MAX = 20;
@@ -38,8 +38,8 @@ final class FaultTable {
                             Summary.seconds(fault.healAskedMillis()),
                             proven(fault.injected()),
                             proven(fault.healed()),
-                            Summary.seconds(fault.longestUnavailableMillis()),
-                            Summary.seconds(fault.recoveryMillis())));
+                            Summary.seconds(fault.worst().longestUnavailableMillis()),
+                            Summary.seconds(fault.worst().recoveryMillis())));
             lines.addAll(firstDoubt(List.of(fault)));
         }
         return lines;
@@ -57,7 +57,7 @@ final class FaultTable {
                 (kind, all) -> {
                     long outage =
                             all.stream()
-                                    .mapToLong(FaultResult::longestUnavailableMillis)
+                                    .mapToLong(fault -> fault.worst().longestUnavailableMillis())
                                     .max()
                                     .orElse(-1);
                     lines.add(

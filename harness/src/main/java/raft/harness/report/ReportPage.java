@@ -361,10 +361,13 @@ public final class ReportPage {
             case "valid" ->
                     String.format(
                             Locale.ROOT,
-                            "All %,d operations are %s%s",
+                            "All %,d operations are %s%s%s",
                             results.path("operations").asLong(0),
                             run.promise(),
-                            Summary.scope(run.texts("untested")));
+                            Summary.scope(run.texts("untested")),
+                            run.texts("untestedFaults").isEmpty()
+                                    ? ""
+                                    : ". " + Summary.neverTested(run.texts("untestedFaults")));
             case "violation" ->
                     failures.isEmpty()
                             ? "The system under test is wrong"
@@ -583,6 +586,19 @@ public final class ReportPage {
             out.append("<p class=\"small muted\">The first success came ");
             out.append(String.format(Locale.ROOT, "%.2f s", recovery / 1e3));
             out.append(" after the last fault was healed.</p>");
+        }
+        for (String kind : List.of("writes", "reads")) {
+            JsonNode outage = run.results().path("availability").path(kind);
+            if (outage.isObject()) {
+                out.append("<p class=\"small muted\">");
+                out.append(
+                        Summary.outage(
+                                kind,
+                                outage.path("longestUnavailableMillis").asLong(-1),
+                                outage.path("recoveryMillis").asLong(-1),
+                                recovery >= 0));
+                out.append("</p>");
+            }
         }
     }
 

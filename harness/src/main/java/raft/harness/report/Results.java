@@ -18,7 +18,7 @@ import java.util.Map;
  *
  * @param verdict {@link Outcome#label}
  * @param operations number of client operations that were started
- * @param seconds from the first operation to the end of the final reads
+ * @param seconds from the first operation to the end of the final writes
  * @param secondsToFirstOperation from the start of the harness's JVM; -1 if unknown
  * @param run the run's folder
  * @param system name and version of the system under test, for example "etcd 3.5.16"; if the
@@ -40,6 +40,8 @@ import java.util.Map;
  * @param repeat the command that repeats the run
  * @param untested operations that the verdict does not cover, because the system or the workload's
  *     settings lack them; only "cas" so far
+ * @param untestedFaults the requested families, kinds and recipes of faults that the run never
+ *     tested
  * @param warnings oddities that do not change the verdict
  * @param stuckNodes if the cluster was stuck: which nodes stopped answering, and their last
  *     exceptions
@@ -71,6 +73,7 @@ public record Results(
         Availability availability,
         String repeat,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> untested,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> untestedFaults,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> stuckNodes,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> selfTest) {
@@ -142,7 +145,11 @@ public record Results(
      *     start of the fault and the first success after its end; -1 if not recorded
      * @param recoveryMillis from the end of the fault to the first success of an operation started
      *     after it; -1 if there was none
+     * @param writes the last two for writes alone; null unless clients both wrote and read
+     * @param reads the same for reads
+     * @param successes number of operations that succeeded during the fault; -1 if not recorded
      */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record FaultResult(
             long id,
             String kind,
@@ -157,7 +164,24 @@ public record Results(
             String healed,
             List<String> healEvidence,
             long longestUnavailableMillis,
-            long recoveryMillis) {}
+            long recoveryMillis,
+            @Nullable Outage writes,
+            @Nullable Outage reads,
+            long successes) {
+        /** Returns the longer outage and the later recovery of writes and reads. */
+        Outage worst() {
+            if (writes == null || reads == null) {
+                return new Outage(longestUnavailableMillis, recoveryMillis);
+            }
+            boolean recovered = writes.recoveryMillis >= 0 && reads.recoveryMillis >= 0;
+            return new Outage(
+                    Math.max(writes.longestUnavailableMillis, reads.longestUnavailableMillis),
+                    recovered ? Math.max(writes.recoveryMillis, reads.recoveryMillis) : -1);
+        }
+    }
+
+    /** The outage of writes or of reads. The fields are as in {@link Availability}. */
+    public record Outage(long longestUnavailableMillis, long recoveryMillis) {}
 
     public record LeaderResult(long seenMillis, String leader, long term) {}
 
@@ -165,7 +189,14 @@ public record Results(
      * @param longestUnavailableMillis longest time in which no operation succeeded
      * @param recoveryMillis from the last heal to the first success of an operation started after
      *     it; -1 if there was none
+     * @param writes the last two for writes alone; null unless clients both wrote and read
+     * @param reads the same for reads
      */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Availability(
-            long firstSuccessMillis, long longestUnavailableMillis, long recoveryMillis) {}
+            long firstSuccessMillis,
+            long longestUnavailableMillis,
+            long recoveryMillis,
+            @Nullable Outage writes,
+            @Nullable Outage reads) {}
 }

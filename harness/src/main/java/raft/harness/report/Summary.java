@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** A run's results as text for a terminal of at least 80 columns. */
 public final class Summary {
-    /** One row of the fault table; fits into 80 columns. */
+
     private Summary() {}
 
     /**
@@ -46,7 +46,7 @@ public final class Summary {
         if (!lines.isEmpty()) {
             lines.add("");
         }
-        lines.add(verdict(results));
+        lines.add(verdict(results) + neverTested(results));
         results.reasons().stream()
                 .skip(namesReason(results) ? 1 : 0)
                 .forEach(reason -> lines.add("  " + reason));
@@ -81,6 +81,7 @@ public final class Summary {
                     .forEach(gate -> lines.add("  " + gate.words()));
         }
         lines.add("");
+        Results.Availability availability = results.availability();
         // Do not print "0 leaders": a program may have a leader without reporting it.
         lines.add(
                 (results.leaders().isEmpty()
@@ -90,14 +91,59 @@ public final class Summary {
                                         + (results.leaders().size() == 1 ? " leader" : " leaders")
                                         + " seen, ")
                         + "longest time without a success "
-                        + seconds(results.availability().longestUnavailableMillis()));
-        long recoveryMillis = results.availability().recoveryMillis();
-        if (recoveryMillis >= 0) {
-            lines.add("  first success " + seconds(recoveryMillis) + " after the last heal");
-        } else if (results.reasons().isEmpty() // A run with problems may have ended early.
-                && results.faults().stream().noneMatch(fault -> fault.healed().equals("never"))) {
-            lines.add("  no success after the last heal");
+                        + seconds(availability.longestUnavailableMillis()));
+        // A run with problems may have ended early.
+        boolean wasHealed =
+                availability.recoveryMillis() >= 0
+                        || (results.reasons().isEmpty()
+                                && results.explanation() == null
+                                && results.faults().stream()
+                                        .noneMatch(fault -> fault.healed().equals("never")));
+        Results.Outage writes = availability.writes();
+        Results.Outage reads = availability.reads();
+        if (writes != null && reads != null) {
+            lines.add(
+                    "  "
+                            + outage(
+                                    "writes",
+                                    writes.longestUnavailableMillis(),
+                                    writes.recoveryMillis(),
+                                    wasHealed));
+            lines.add(
+                    "  "
+                            + outage(
+                                    "reads",
+                                    reads.longestUnavailableMillis(),
+                                    reads.recoveryMillis(),
+                                    wasHealed));
+        } else if (wasHealed) {
+            lines.add("  " + recovery(availability.recoveryMillis()));
         }
+    }
+
+    /** Describes the outage of "writes" or "reads". */
+    static String outage(String name, long longestMillis, long recoveryMillis, boolean wasHealed) {
+        return String.format(
+                "%-7s longest outage %s%s",
+                name + ":",
+                seconds(longestMillis),
+                wasHealed ? ", " + recovery(recoveryMillis) : "");
+    }
+
+    private static String recovery(long millis) {
+        return (millis < 0 ? "no success" : "first success " + seconds(millis))
+                + " after the last heal";
+    }
+
+    private static String neverTested(Results results) {
+        return results.untestedFaults().isEmpty()
+                ? ""
+                : " " + neverTested(results.untestedFaults()) + ".";
+    }
+
+    /** Names the requested faults that a verdict does not cover. */
+    static String neverTested(List<String> faults) {
+        return "Never tested: " + String.join(", ", faults);
     }
 
     /** Returns the words that limit a valid verdict to what was tested, or "". */

@@ -23,6 +23,7 @@ import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 import raft.harness.judge.FinalStates;
 import raft.harness.judge.RunRecord;
+import raft.harness.workload.FinalWrites;
 import raft.harness.workload.Operation;
 import raft.harness.workload.Workload;
 
@@ -53,9 +54,8 @@ import java.util.stream.Stream;
  * <p>The loop neither sleeps nor reads a clock itself. {@link Cluster#poll} does both, so the same
  * loop also runs on a simulated cluster in virtual time.
  *
- * <p>The phases are: the workload with faults, healing all faults, a final read of every key, and a
- * comparison of the nodes' states. The final reads are repeated until they succeed or the time is
- * up.
+ * <p>The phases are: the workload with faults, healing all faults, a final read of every key, a
+ * final write of every key, and a comparison of the nodes' states.
  */
 public final class Interpreter {
     private static final long OBSERVE_EVERY_NANOS = 500_000_000L;
@@ -69,6 +69,11 @@ public final class Interpreter {
     private static final long STATES_PATIENCE_NANOS = 10_000_000_000L;
 
     private static final long FAULT_PATIENCE_NANOS = 60_000_000_000L;
+
+    /**
+     * A final round that makes progress may take this many times as long as one that makes none.
+     */
+    private static final int ROUND_PATIENCES_MAX = 10;
 
     private static final long FIRST_WRITE_PATIENCE_MILLIS = 15_000;
 
@@ -90,7 +95,7 @@ public final class Interpreter {
      * @param runNanos how long the workload runs
      * @param concurrency number of client processes at a time
      * @param operationTimeoutNanos how long a client waits for an answer
-     * @param finalPhaseNanos maximum time for the final reads after the heal
+     * @param finalPhaseNanos how long a cluster without faults may make no progress
      */
     public record Options(
             long runNanos, int concurrency, long operationTimeoutNanos, long finalPhaseNanos) {}
@@ -146,6 +151,7 @@ public final class Interpreter {
     private final Consumer<String> progress;
     private final BooleanSupplier stopRequested;
     private final Observer observer;
+    private final FinalWrites finalWrites;
 
     private final Chronicle chronicle = new Chronicle();
     private long startNanos;
@@ -236,6 +242,7 @@ public final class Interpreter {
         this.history = history;
         this.observer = observer;
         this.record = new RunRecord();
+        this.finalWrites = new FinalWrites(workload.model());
         this.progress = progress;
         this.stopRequested = stopRequested;
         this.state = new ClusterState(cluster.nodes(), plan);
@@ -260,7 +267,20 @@ public final class Interpreter {
         record.workloadNanos = now();
         if (!stopRequested.getAsBoolean() && record.stuckNanos == 0) {
             endFaults();
-            readEverything();
+            record.finalReads = runRound(new ReadRound(workload, serving), options.finalPhaseNanos);
+            if (record.finalReads.isComplete()) {
+                record.beginFinalWrites(now());
+                // Each node gets its turn twice, even if all others let their clients wait.
+                long turnsNanos =
+                        2
+                                * serving.size()
+                                * options.operationTimeoutNanos
+                                * workload.retry().attempts;
+                record.finalWrites =
+                        runRound(
+                                new WriteRound(finalWrites, serving),
+                                Math.max(options.finalPhaseNanos, turnsNanos));
+            }
             compareStates();
         }
         record.standstill =
@@ -326,7 +346,7 @@ public final class Interpreter {
         takeBack(fault -> true);
         cluster.healAll();
         serving.removeAll(cluster.refusing());
-        record.healedNanos = now();
+        record.healed(now());
     }
 
     private static boolean isOfMembership(PlannedFault fault) {
@@ -348,8 +368,12 @@ public final class Interpreter {
                 || action instanceof FaultAction.FailedSync;
     }
 
+    private long faultPatienceNanos() {
+        return Math.max(FAULT_PATIENCE_NANOS, cluster.longestRestartMillis() * 1_000_000);
+    }
+
     private void takeBack(Predicate<PlannedFault> which) throws InterruptedException {
-        long deadlineNanos = now() + FAULT_PATIENCE_NANOS;
+        long deadlineNanos = now() + faultPatienceNanos();
         while (Stream.of(installing, inForce, healing)
                         .flatMap(stage -> stage.values().stream())
                         .anyMatch(which)
@@ -364,51 +388,36 @@ public final class Interpreter {
         }
     }
 
-    /**
-     * Runs the workload's final operations. Each is repeated until it succeeds or the time is up. A
-     * result may lead to more operations.
-     */
-    private void readEverything() throws InterruptedException {
-        ArrayDeque<FinalOperation> todo = new ArrayDeque<>();
-        workload.finalOperations().forEach(operation -> plan(operation, todo));
-        Map<Long, FinalOperation> underWay = new HashMap<>();
-        long deadlineNanos = now() + options.finalPhaseNanos;
-        long pauseUntilNanos = 0;
-        record.finalReadsWanted = todo.size();
-        while (record.finalReadsDone < record.finalReadsWanted
-                && now() < deadlineNanos
+    /** Runs a round until it is complete, or has made no progress for {@code patienceNanos}. */
+    private RunRecord.Tally runRound(FinalRound round, long patienceNanos)
+            throws InterruptedException {
+        long latestNanos = now() + ROUND_PATIENCES_MAX * patienceNanos;
+        long stuckAtNanos = now() + patienceNanos;
+        while (!round.tally().isComplete()
+                && now() < latestNanos
                 && !stopRequested.getAsBoolean()) {
-            while (!todo.isEmpty() && !freeProcesses.isEmpty() && now() >= pauseUntilNanos) {
-                long process = freeProcesses.getFirst();
-                FinalOperation next = todo.removeFirst();
-                underWay.put(process, next);
-                invoke(process, next.operation, next.node == null ? node(process) : next.node);
+            if (now() >= stuckAtNanos) {
+                record.stuckNanos = patienceNanos;
+                break;
             }
+            startRequests(round);
             look();
-            HistoryEvent ended = take(Math.min(deadlineNanos, now() + 100_000_000L));
-            FinalOperation tried = ended == null ? null : underWay.remove(ended.process());
-            if (ended == null || tried == null) {
-                continue;
-            }
-            if (ended.type() == Type.OK) {
-                record.finalReadsDone++;
-                for (Operation more : workload.finalContinuation(ended)) {
-                    record.finalReadsWanted++;
-                    todo.addLast(new FinalOperation(more, tried.node));
-                }
-            } else {
-                todo.addLast(
-                        ended.type() == Type.INFO
-                                ? new FinalOperation(
-                                        workload.finalAgain(tried.operation), tried.node)
-                                : tried);
-                // While the cluster elects a leader, it refuses requests immediately. Wait a little
-                // instead of sending thousands of requests.
-                pauseUntilNanos = now() + 100_000_000L;
+            HistoryEvent ended = take(Math.min(stuckAtNanos, now() + FinalRound.PAUSE_NANOS));
+            if (ended != null && round.ended(ended)) {
+                stuckAtNanos = now() + patienceNanos;
             }
         }
-        if (record.finalReadsDone < record.finalReadsWanted && now() >= deadlineNanos) {
-            record.stuckNanos = options.finalPhaseNanos;
+        return round.tally();
+    }
+
+    private void startRequests(FinalRound round) {
+        while (!freeProcesses.isEmpty()) {
+            long process = freeProcesses.getFirst();
+            FinalRound.Request next = round.next(process, now());
+            if (next == null) {
+                return;
+            }
+            invoke(process, next.operation(), next.node() == null ? node(process) : next.node());
         }
     }
 
@@ -431,19 +440,6 @@ public final class Interpreter {
             nextObserveNanos = Math.min(nextObserveNanos, now() + OBSERVE_ARMED_NANOS);
             long wakeNanos = look();
             take(Math.min(deadlineNanos, wakeNanos));
-        }
-    }
-
-    /**
-     * @param node the node to ask, or null for the one that the process is bound to
-     */
-    private record FinalOperation(Operation operation, @Nullable String node) {}
-
-    private void plan(Operation operation, ArrayDeque<FinalOperation> todo) {
-        if (workload.finalPhaseAsksEveryNode()) {
-            serving.forEach(node -> todo.add(new FinalOperation(operation, node)));
-        } else {
-            todo.add(new FinalOperation(operation, null));
         }
     }
 
@@ -475,7 +471,8 @@ public final class Interpreter {
                         process, node, operation, options.operationTimeoutNanos, workload.retry());
         HistoryEvent event = write(chronicle.invoked(asked, now()));
         outstanding.put(process, event);
-        record.invoked(operation.f(), outstanding.size());
+        record.invoked(asked);
+        finalWrites.invoked(operation);
         cluster.invoke(asked);
     }
 
@@ -492,10 +489,10 @@ public final class Interpreter {
         long free = asked.process() + (ended.type() == Type.INFO ? options.concurrency : 0);
         int insertionPoint = -Collections.binarySearch(freeProcesses, free) - 1;
         freeProcesses.add(insertionPoint, free);
-        record.completed(event, invocation);
+        record.completed(event, invocation, asked.isRead());
+        finalWrites.completed(event);
         if (event.type() == Type.OK && !asked.isRead()) {
             state.acknowledged();
-            record.acknowledged(event.timeNanos());
         }
         if (!asked.isRead()) {
             if (RunRecord.isDecided(event)) {
@@ -644,7 +641,8 @@ public final class Interpreter {
         }
         if (recovers
                 || (lateMillis < FIRST_WRITE_PATIENCE_MILLIS && awaitsFirstWrite(next))
-                || (lateMillis < FAULT_PATIENCE_NANOS / 1_000_000 && awaitsEarlierFault(next))) {
+                || (lateMillis < FAULT_PATIENCE_NANOS / 1_000_000 && awaitsEarlierFault(next))
+                || awaitsRestart(next)) {
             postponedMillis = lateMillis + POSTPONE_STEP_MILLIS;
         }
     }
@@ -674,17 +672,28 @@ public final class Interpreter {
     }
 
     /**
-     * Returns whether an earlier fault should be over but is not. It may still wait for the event
-     * that ends it. Or it may still be killing nodes, keeping them down or restarting them, which
-     * can take many seconds on a slow machine. If the next fault stopped another node in that time,
-     * the cluster could lose its majority.
+     * Returns whether an earlier fault should be over, but still waits for the event that ends it.
      */
     private boolean awaitsEarlierFault(PlannedFault next) {
+        return inForce.values().stream()
+                .filter(this::awaitsItsEnd)
+                .anyMatch(earlier -> earlier.endMillis() <= next.startMillis());
+    }
+
+    /**
+     * Returns whether an earlier fault is still stopping nodes, keeping them down or starting them,
+     * which can take minutes. If the next fault stopped another node in that time, more nodes would
+     * be down than the plan says.
+     */
+    private boolean awaitsRestart(PlannedFault next) {
         return Stream.concat(
                         Stream.concat(installing.values().stream(), healing.values().stream())
                                 .filter(f -> f.kind().family() == FaultKind.Family.KILL),
-                        inForce.values().stream().filter(f -> awaitsItsEnd(f) || isLateKill(f)))
-                .anyMatch(earlier -> earlier.endMillis() <= next.startMillis());
+                        inForce.values().stream().filter(this::isLateKill))
+                .filter(earlier -> earlier.endMillis() <= next.startMillis())
+                .anyMatch(
+                        earlier ->
+                                now() - record.lastAskedNanos(earlier.id()) < faultPatienceNanos());
     }
 
     /** Returns whether an active fault keeps nodes down longer than planned. */
@@ -851,6 +860,11 @@ public final class Interpreter {
     private void observed(List<NodeStatus> nodes) {
         observing = false;
         record.observed(now(), nodes);
+        record.laggards()
+                .observed(
+                        now(),
+                        nodes.stream().filter(node -> serving.contains(node.node())).toList(),
+                        !record.hasActiveFault());
         try {
             observer.observed(now(), nodes);
             if (state.awaitsLogLines()) {

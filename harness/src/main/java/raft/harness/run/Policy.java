@@ -28,8 +28,13 @@ public record Policy(
         TESTS_CLIENT,
         /** A long run gets the extra faults of {@link FaultChoice#forPrograms}. */
         ADDS_RECIPES,
-        /** Too few requests are too little evidence. Not for nodes that make their clients slow. */
-        CHECKS_RATE,
+        /**
+         * Operations must overlap, and clients must reach a rate that the user has named. Not for
+         * nodes that make their clients slow.
+         */
+        CHECKS_LOAD,
+        /** The user has named the rate. A rate that the lab chose cannot be missed. */
+        HAS_NAMED_RATE,
         /**
          * A saved plan runs whatever it contains, and a single node accepts faults that need
          * several.
@@ -52,23 +57,22 @@ public record Policy(
                     USUAL_FAULTS,
                     200,
                     10,
-                    Set.of(Trait.CHECKS_RATE, Trait.NEEDS_ALL_THREADS),
+                    Set.of(Trait.CHECKS_LOAD, Trait.NEEDS_ALL_THREADS),
                     List.of(Judges.ACKNOWLEDGED, Judges.NODE_LOGS));
 
     /**
      * For a store with a client that the lab did not write.
      *
      * <p>While a cluster has no leader, our node refuses requests at once, but most stores keep the
-     * clients waiting. Ten clients would then often send less than half of the requested rate, and
-     * the verdict would be "not enough evidence". So other stores get more clients and a lower
-     * rate.
+     * clients waiting. Ten clients would then send few requests during a fault. So other stores get
+     * more clients and a lower rate.
      */
     public static final Policy STORE =
             new Policy(
                     USUAL_FAULTS,
                     100,
                     20,
-                    Set.of(Trait.CHECKS_RATE, Trait.TESTS_CLIENT, Trait.ENDS_AT_VIOLATION),
+                    Set.of(Trait.CHECKS_LOAD, Trait.TESTS_CLIENT, Trait.ENDS_AT_VIOLATION),
                     List.of(Judges.NODE_LOGS));
 
     /**

@@ -10,9 +10,11 @@ import raft.harness.judge.Gate;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
+import raft.harness.judge.Outage;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
+import raft.harness.judge.Silences;
 import raft.harness.report.Results;
 
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Puts the verdict and the numbers of a run into the form of results.json. */
 final class RunResults {
@@ -36,6 +39,8 @@ final class RunResults {
             String model,
             List<String> functions,
             List<Gate> gates,
+            List<String> untestedFaults,
+            List<String> warnings,
             List<String> selfTest,
             double secondsToFirstOperation,
             double checkSeconds) {}
@@ -111,7 +116,7 @@ final class RunResults {
                 counts(),
                 new TreeMap<>(record.errors()),
                 record.overlappedShare(),
-                record.faults().stream().map(RunResults::faultResult).toList(),
+                record.faults().stream().map(this::faultResult).toList(),
                 record.leaderChanges().stream()
                         .map(
                                 change ->
@@ -122,11 +127,19 @@ final class RunResults {
                         .toList(),
                 new Results.Availability(
                         millis(record.firstOkNanos()),
-                        millis(record.longestUnavailableNanos()),
-                        millis(record.recoveryNanos())),
+                        millis(record.outages().any().longestNanos()),
+                        millis(record.outages().any().recoveryNanos()),
+                        apart(record.outages().writes()),
+                        apart(record.outages().reads())),
                 run.repeat,
                 run.functions.equals(List.of("read", "write")) ? List.of("cas") : List.of(),
-                warnings(),
+                // Faults that did not run matter only to a verdict that found nothing.
+                decision.verdict().outcome().compareTo(Outcome.INSUFFICIENT_EVIDENCE) <= 0
+                        ? run.untestedFaults
+                        : List.of(),
+                Stream.of(logWarnings(), record.laggards().warnings(), run.warnings)
+                        .flatMap(List::stream)
+                        .toList(),
                 stuckNodes(),
                 run.selfTest);
     }
@@ -146,7 +159,7 @@ final class RunResults {
         return counts;
     }
 
-    private static Results.FaultResult faultResult(RunRecord.FaultRecord fault) {
+    private Results.FaultResult faultResult(RunRecord.FaultRecord fault) {
         FaultOutcome injected = fault.reported();
         return new Results.FaultResult(
                 fault.planned.id(),
@@ -161,8 +174,18 @@ final class RunResults {
                 injected == null ? List.of() : injected.evidence(),
                 status(fault.healed),
                 fault.healed == null ? List.of() : fault.healed.evidence(),
-                millis(fault.longestUnavailableNanos),
-                millis(fault.recoveryNanos));
+                millis(fault.outages.any().longestNanos()),
+                millis(fault.outages.any().recoveryNanos()),
+                apart(fault.outages.writes()),
+                apart(fault.outages.reads()),
+                fault.successCount);
+    }
+
+    /** Returns the outage of writes or of reads, or null if the run had only one of the two. */
+    private Results.@Nullable Outage apart(Outage outage) {
+        return record.sentReadsAndWrites()
+                ? new Results.Outage(millis(outage.longestNanos()), millis(outage.recoveryNanos()))
+                : null;
     }
 
     private static String status(@Nullable FaultOutcome outcome) {
@@ -174,7 +197,7 @@ final class RunResults {
     }
 
     /** A cluster of programs reports its crashes itself, with their causes. */
-    private List<String> warnings() {
+    private List<String> logWarnings() {
         NodeLogs logs = evidence.nodeLogs();
         boolean crashed = decision.all().stream().anyMatch(one -> one.rule().equals(Rules.PROGRAM));
         return logs == null || crashed || record.invokedCount() == 0 ? List.of() : logs.warnings();
@@ -185,8 +208,11 @@ final class RunResults {
         boolean stuck =
                 record.stuckNanos > 0
                         || decision.all().stream().anyMatch(one -> one.rule().isLiveness());
-        return logs != null && stuck
-                ? record.silences().describe(logs.lastExceptions())
-                : List.of();
+        // A node that has just served the final reads is not silent, even if it ignores writes.
+        Silences silences =
+                record.finalWrites.wanted() > 0 && !record.finalWrites.isComplete()
+                        ? new Silences()
+                        : record.silences();
+        return logs != null && stuck ? silences.describe(logs.lastExceptions()) : List.of();
     }
 }

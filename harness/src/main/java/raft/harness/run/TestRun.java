@@ -103,7 +103,11 @@ public final class TestRun {
 
     private Parameters parameters;
     private final Policy policy;
+    private final FaultChoice asked;
+
+    /** The part of {@link #asked} that the cluster can have. */
     private FaultChoice choice;
+
     private FaultPlan plan;
     private final boolean drawsPlan;
     private final RunFolder folder;
@@ -122,6 +126,7 @@ public final class TestRun {
     private boolean endedEarly;
 
     private List<Exit> exits = List.of();
+    private List<String> warnings = List.of();
 
     private List<String> selfTest = List.of();
 
@@ -139,6 +144,7 @@ public final class TestRun {
             BooleanSupplier stopRequested) {
         this.parameters = parameters;
         this.policy = policy;
+        this.asked = choice;
         this.choice = choice;
         this.plan = plan == null ? FaultPlan.NONE : plan;
         this.drawsPlan = plan == null;
@@ -293,12 +299,19 @@ public final class TestRun {
                     .filter(FaultKind::needsSeveralNodes)
                     .forEach(kind -> impossible.put(kind, "they need several nodes"));
         }
-        impossible.putAll(cluster.impossible());
+        impossible.putAll(impossible(cluster));
         if (!choice.isImpossible(impossible.keySet())) {
             return true;
         }
         noFaults = Gate.noFaultIsPossible(choice.impossible(impossible));
         return false;
+    }
+
+    /** Returns the kinds that the cluster does not support or is too small for, with the reason. */
+    private static Map<FaultKind, String> impossible(Cluster cluster) {
+        Map<FaultKind, String> impossible = FaultKind.impossibleAmong(cluster.nodes().size());
+        impossible.putAll(cluster.impossible());
+        return impossible;
     }
 
     /**
@@ -311,7 +324,7 @@ public final class TestRun {
             progress.accept(cluster.whyNoLeader());
             choice = choice.within(aimed);
         }
-        Map<FaultKind, String> impossible = cluster.impossible();
+        Map<FaultKind, String> impossible = impossible(cluster);
         choice.impossible(impossible).forEach(progress);
         choice = choice.within(impossible.keySet());
         // Programs get extra fault recipes. These go into the plan but not into 'choice', so the
@@ -321,13 +334,13 @@ public final class TestRun {
                         && parameters.nodes() >= 3
                         && parameters.timeMillis() >= RECIPES_MILLIS_MIN;
         if (cluster.nodes().size() + cluster.spares().size() == 1) {
-            List<String> asked = new ArrayList<>(choice.labels());
+            List<String> lost = new ArrayList<>(choice.labels());
             choice = choice.ofOneNode();
-            asked.removeAll(choice.labels());
-            if (!asked.isEmpty()) {
+            lost.removeAll(choice.labels());
+            if (!lost.isEmpty()) {
                 progress.accept(
                         "these faults need several nodes and are left out: "
-                                + String.join(", ", asked));
+                                + String.join(", ", lost));
             }
         }
         plan =
@@ -480,6 +493,7 @@ public final class TestRun {
         } finally {
             judgments.addAll(nodes.findings(record));
             exits = cluster.exits();
+            warnings = cluster.warnings();
         }
         if (stopRequested.getAsBoolean()) {
             fail("the run was interrupted; only the part recorded so far was judged");
@@ -523,6 +537,8 @@ public final class TestRun {
                                         workload.model(),
                                         workload.functions(),
                                         gates,
+                                        Gate.neverTested(record, asked, choice),
+                                        warnings,
                                         selfTest,
                                         secondsToFirstOperation,
                                         checkSeconds));
@@ -542,6 +558,7 @@ public final class TestRun {
             judges.add(Judges.ofAvailability(availability, parameters.timeMillis() * 1_000_000));
         }
         judges.add(Judges.ofHistory(Models.named(workload.model()), budget, foundDuringRun));
+        judges.add(Judges.DURABILITY);
         judges.add(Judges.FINAL_STATES);
         judges.addAll(policy.judges());
         judges.add(Judges.ofGates(gates));
@@ -580,8 +597,10 @@ public final class TestRun {
                 workload.functions(),
                 !drawsPlan,
                 choice,
-                policy.has(Trait.CHECKS_RATE) ? parameters.rate() : 0,
-                parameters.concurrency(),
+                policy.has(Trait.CHECKS_LOAD) && policy.has(Trait.HAS_NAMED_RATE)
+                        ? parameters.rate()
+                        : 0,
+                policy.has(Trait.CHECKS_LOAD) && parameters.concurrency() > 1,
                 parameters.nodes());
     }
 

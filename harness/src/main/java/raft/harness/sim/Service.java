@@ -72,7 +72,7 @@ final class Service {
                             || kind.family() == FaultKind.Family.RAFT;
             long nanos =
                     !ofOperator
-                            ? fault.longestUnavailableNanos
+                            ? fault.outages.any().longestNanos()
                             : fault.wasInstalled()
                                     ? fault.installedNanos - fault.askedNanos
                                     : NEVER;

@@ -126,6 +126,7 @@ public final class SimRun {
                 Judges.decide(
                                 List.of(
                                         Judges.unlessUnsafe(historyJudge(scenario)),
+                                        Judges.unlessUnsafe(Judges.DURABILITY),
                                         Judges.SEEN_LIVE,
                                         Judges.PROGRESS),
                                 new Evidence(

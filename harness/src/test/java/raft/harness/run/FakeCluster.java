@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.ToLongFunction;
 
 /**
  * A correct store of registers and lists in virtual time. Tests can change its answers and how it
@@ -37,6 +38,9 @@ final class FakeCluster implements Cluster {
     final List<ActiveFault> healed = new ArrayList<>();
     final List<Invocation> asked = new ArrayList<>();
     Function<ActiveFault, FaultOutcome> onInject = fault -> PROVEN;
+
+    /** Executes an operation. */
+    Function<Invocation, Completion.Operation> executor = this::apply;
 
     /** Maps the correct answer to the one that the client receives. */
     BiFunction<Invocation, Completion.Operation, Completion.Operation> answer =
@@ -66,6 +70,10 @@ final class FakeCluster implements Cluster {
 
     /** Returns the JSON document in a node's status. */
     Function<String, String> statusJson = node -> "{}";
+
+    ToLongFunction<String> commitIndex = node -> 1;
+
+    long longestRestartMillis;
 
     List<String> crashes = List.of();
     Function<ActiveFault, FaultOutcome> onHeal = fault -> PROVEN;
@@ -98,6 +106,11 @@ final class FakeCluster implements Cluster {
     }
 
     @Override
+    public long longestRestartMillis() {
+        return longestRestartMillis;
+    }
+
+    @Override
     public boolean startsSlowly() {
         return true;
     }
@@ -120,7 +133,7 @@ final class FakeCluster implements Cluster {
             later(1_000_000, operation(invocation, Type.FAIL, invocation.value(), refused));
             return;
         }
-        Completion.Operation applied = apply(invocation);
+        Completion.Operation applied = executor.apply(invocation);
         Completion.Operation right =
                 new Completion.Operation(
                         invocation,
@@ -221,7 +234,7 @@ final class FakeCluster implements Cluster {
                                     : nowNanos < candidatesUntilNanos ? "candidate" : "follower",
                             term,
                             leads,
-                            1,
+                            commitIndex.applyAsLong(node),
                             1,
                             1,
                             statusJson.apply(node)));

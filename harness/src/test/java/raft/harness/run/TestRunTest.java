@@ -1015,28 +1015,6 @@ final class TestRunTest {
     }
 
     @Test
-    void rateFarBelowWhatWasAskedIsNoEvidence() throws Exception {
-        Results results =
-                Runs.run(
-                        parameters(5_000),
-                        PLAN,
-                        root,
-                        (folder, progress) -> cluster,
-                        Budget.DEFAULT,
-                        line -> {},
-                        () -> false);
-        assertThat(results.verdict()).isEqualTo("insufficient-evidence");
-        assertThat(failed(results)).containsExactly("rate");
-        assertThat(results.gates().stream().filter(gate -> !gate.passed()))
-                .allMatch(
-                        gate ->
-                                gate.words()
-                                        .endsWith(
-                                                "of the requested 5000 operations per second; lower"
-                                                        + " --rate or raise --concurrency"));
-    }
-
-    @Test
     void operationsThatNeverOverlapAreNoEvidence() throws Exception {
         // One operation starts per second and takes at most 10 ms.
         Results results =

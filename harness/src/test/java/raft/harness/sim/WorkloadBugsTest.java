@@ -104,7 +104,7 @@ final class WorkloadBugsTest {
                             line -> {},
                             () -> false);
             RunRecord record = interpreter.run();
-            assertThat(record.finalReadsDone()).isEqualTo(record.finalReadsWanted());
+            assertThat(record.finalReads.isComplete()).isTrue();
             for (String f : workload.functions()) {
                 assertThat(record.count(f, HistoryEvent.Type.OK)).as(f).isPositive();
             }

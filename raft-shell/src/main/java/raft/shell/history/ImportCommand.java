@@ -216,8 +216,11 @@ final class ImportCommand implements Callable<Integer> {
                 new Results.Availability(
                         -1,
                         statistics.gaps().isEmpty() ? 0 : statistics.gaps().getFirst().millis(),
-                        -1),
+                        -1,
+                        null,
+                        null),
                 command,
+                List.of(),
                 List.of(),
                 List.of(),
                 List.of(),
@@ -239,6 +242,9 @@ final class ImportCommand implements Callable<Integer> {
                 span.healed() ? "installed" : "never",
                 span.healEvidence(),
                 -1,
+                -1,
+                null,
+                null,
                 -1);
     }
 

@@ -229,6 +229,10 @@ final class LoadOptions {
         return chosen;
     }
 
+    boolean namesRate() {
+        return spec.commandLine().getParseResult().hasMatchedOption("--rate");
+    }
+
     private static String plain(double number) {
         return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
     }

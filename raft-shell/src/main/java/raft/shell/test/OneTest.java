@@ -18,6 +18,7 @@ import raft.harness.report.Results;
 import raft.harness.run.Pace;
 import raft.harness.run.Parameters;
 import raft.harness.run.PlanFile;
+import raft.harness.run.Policy;
 import raft.harness.run.TestRun;
 import raft.harness.sim.CampaignFolder;
 import raft.harness.sim.ScenarioFile;
@@ -115,7 +116,7 @@ final class OneTest {
             Results results =
                     TestRun.run(
                             parameters(),
-                            subject.policy(),
+                            subject.policy().with(Policy.Trait.HAS_NAMED_RATE, load.namesRate()),
                             workload,
                             choice,
                             saved,
