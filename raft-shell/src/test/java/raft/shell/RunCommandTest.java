@@ -236,6 +236,32 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=lambda node, key, valu
     }
 
     @Test
+    void nodeCanSwitchUsersAndSeesClientsComeFromLoopback() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can switch users");
+        Path project = Files.createDirectory(folder.resolve("project"));
+        Files.writeString(
+                project.resolve("store.py"),
+                """
+                import os, socketserver, sys
+                os.chown(sys.argv[1], 70, 70); os.chdir(sys.argv[1])
+                os.setgroups([]); os.setgid(70); os.setuid(70)
+                socketserver.TCPServer.verify_request = lambda self, request, peer: peer[0] == "127.0.0.1"
+                """
+                        + LOGGING_STORE.replace("SAVE", "pass"));
+        Files.writeString(project.resolve("client.py"), LINE_CLIENT);
+        Commands.Ended test =
+                test(
+                        "--nodes 1 --faults kill-one --time-limit 3s --concurrency 1 --port 80"
+                                + " --workdir "
+                                + project,
+                        "--run",
+                        "python3 store.py {data}",
+                        "--client",
+                        "python3 " + project.resolve("client.py"));
+        assertThat(test.status()).as("%s", test).isZero();
+    }
+
+    @Test
     void mistakesGetOneSentence() {
         assertThat(test("--run x --redis").err()).contains("--run needs --port");
         assertThat(test("--run x --port 1").err()).contains("needs --client");

@@ -26,7 +26,8 @@ public final class Forwarding implements AutoCloseable {
     /** How nodes address each other. */
     public enum Mode {
         /**
-         * As on one machine. A node then also sees 127.0.0.1 as the source of its peers' packets.
+         * As on one machine. A node then also sees 127.0.0.1 as the source of its peers' packets
+         * and its clients' connections.
          */
         LOOPBACK,
         /** By the addresses of their hosts. */
@@ -166,6 +167,13 @@ public final class Forwarding implements AutoCloseable {
                         .append(other.address())
                         .append(" -j SNAT --to-source 127.0.0.1\n");
             }
+        }
+        Hosts.Outside clients = hosts.outside();
+        if (mode == Mode.LOOPBACK && !node.isEmpty() && clients != null) {
+            // Valkey and PostgreSQL refuse clients from other addresses by default.
+            nat.append("-A RAFTSEEN -p tcp -s ")
+                    .append(clients.address())
+                    .append(" -j SNAT --to-source 127.0.0.1\n");
         }
         nat.append("-A RAFTFROM -s 127.0.0.0/8 ! -d 127.0.0.0/8 -j SNAT --to-source ")
                 .append(address)

@@ -102,7 +102,7 @@ layer $RAFT_SCRATCH/source "$RAFT_WORK" work || {
     private static Tool<LocalShell> mountImage(LocalShell shell, Map<String, String> variables)
             throws IOException {
         String otherwise = "; name an image that can run your command with --image";
-        if (!Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
+        if (!UserIds.isRoot()) {
             return Tool.missing("without containers, a power loss needs root" + otherwise);
         }
         LocalShell root =

@@ -96,6 +96,13 @@ final class LocalShell extends Shell {
         ended();
     }
 
+    /**
+     * Starts bash again, because a process gets the rights of a newly mapped root only at a start.
+     */
+    void becomeRoot() throws IOException {
+        send("exec bash --norc --noprofile\n");
+    }
+
     /** Returns the shell's process ID on this machine. */
     long pid() {
         return pid;

@@ -5,6 +5,7 @@ import raft.harness.files.FileTools;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Says whether this machine lets the lab use namespaces, and how to enter them. */
 public final class Namespaces {
@@ -15,16 +16,8 @@ public final class Namespaces {
      * Creates the namespaces that hold all others. When its first process ends, the kernel ends all
      * nodes.
      */
-    static final List<String> CREATE =
-            List.of(
-                    "unshare",
-                    "--user",
-                    "--map-root-user",
-                    "--net",
-                    "--mount",
-                    "--pid",
-                    "--fork",
-                    "--kill-child");
+    private static final List<String> CREATE =
+            List.of("unshare", "--user", "--net", "--mount", "--pid", "--fork", "--kill-child");
 
     private Namespaces() {}
 
@@ -75,7 +68,19 @@ public final class Namespaces {
         }
         LocalShell shell = null;
         try {
-            shell = LocalShell.start("the clients' network", CREATE, Map.of());
+            boolean isRoot = UserIds.isRoot();
+            shell =
+                    LocalShell.start(
+                            "the clients' network",
+                            Stream.concat(
+                                            CREATE.stream(),
+                                            isRoot ? Stream.empty() : Stream.of("--map-root-user"))
+                                    .toList(),
+                            Map.of());
+            if (isRoot) {
+                UserIds.map(shell.pid());
+                shell.becomeRoot();
+            }
             // Ubuntu creates the namespace, but gives no rights in it.
             shell.check("ip link set lo up", 20_000);
             return shell;
