@@ -16,7 +16,7 @@ public final class UserText {
     private UserText() {}
 
     /**
-     * Returns the text without a byte order mark.
+     * Returns the text without a byte order mark, and with "\n" for every kind of line end.
      *
      * @throws IOException if the file cannot be read, or is in none of the {@link Encodings}
      */
@@ -29,16 +29,16 @@ public final class UserText {
             ByteBuffer bytes = ByteBuffer.wrap(in.readAllBytes());
             CharBuffer text = CharBuffer.allocate(bytes.remaining());
             boolean damaged = charset.newDecoder().decode(bytes, text, true).isError();
-            text.flip();
+            String read = text.flip().toString().replace("\r\n", "\n").replace('\r', '\n');
             if (damaged) {
                 throw new IOException(
                         "%s, line %d: these bytes are not %s; save the file as UTF-8"
                                 .formatted(
                                         file,
-                                        text.chars().filter(c -> c == '\n').count() + 1,
+                                        read.chars().filter(c -> c == '\n').count() + 1,
                                         charset));
             }
-            return text.toString();
+            return read;
         }
     }
 

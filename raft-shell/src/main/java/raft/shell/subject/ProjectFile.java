@@ -130,7 +130,7 @@ public final class ProjectFile implements IParameterPreprocessor {
     private static List<List<String>> options(Path file, CommandSpec spec) {
         List<String> words;
         try {
-            String text = UserText.read(file).replace("\r\n", "\n");
+            String text = UserText.read(file);
             FileFormat.OPTIONS.requireKnownComment(text.lines().findFirst().orElse(""), file);
             words = ShellWords.split(text);
         } catch (NewerFormatException e) {
