@@ -63,11 +63,15 @@
     <snakeyaml.version>3.2</snakeyaml.version>
     <autoservice.version>1.1.1</autoservice.version>
     <googlejavaformat.version>1.37.0</googlejavaformat.version>
-    <!-- JUnit tags that surefire runs or skips. The profile 'nightly' overrides both lists. -->
-    <test.groups/>
-    <test.excludedGroups>containers,browser,terminal,nightly</test.excludedGroups>
+    <!-- JUnit tags of the tests to run. The profile 'nightly' chooses the others. -->
+    <test.groups>!nightly</test.groups>
+    <!-- JUnit tags of the tests that may use the jars. Failsafe runs them after the jars are built, and surefire skips them. -->
+    <test.packaged>packaged | containers | browser | terminal</test.packaged>
     <!-- Number of test classes that run at the same time. They share one JVM, so code is loaded and JIT-compiled only once. -->
     <test.threads>4</test.threads>
+    <!-- Number of JVMs in which failsafe runs tests at the same time. Those of raft-shell start more processes. -->
+    <test.forks>3</test.forks>
+    <test.shellForks>2</test.shellForks>
     <!-- Most test JVMs live for about a minute. Without the optimising JIT compiler they need a third less time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <test.jvm>-XX:+UseSerialGC -Xmn256m -XX:ReservedCodeCacheSize=200m --enable-native-access=ALL-UNNAMED</test.jvm>
@@ -166,8 +170,10 @@
             </properties>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.compiler} ${test.jvm} -XX:+EnableDynamicAgentLoading</argLine>
+            <!-- With this variable, ./raft refuses to start. So no test can use the jar of an earlier build. -->
+            <environmentVariables><RAFT_NOT_PACKAGED>1</RAFT_NOT_PACKAGED></environmentVariables>
             <groups>${test.groups}</groups>
-            <excludedGroups>${test.excludedGroups}</excludedGroups>
+            <excludedGroups>${test.packaged}</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
@@ -175,7 +181,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <forkCount>3</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <!-- These tests start many short-lived JVMs. The optimising JIT compiler would use half of their processor time. -->
             <argLine>-XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
@@ -184,8 +190,7 @@
               <!-- The tests call ./raft. It must not start a second build while this one runs. -->
               <RAFT_NO_BUILD>1</RAFT_NO_BUILD>
             </environmentVariables>
-            <groups>containers,browser,terminal</groups>
-            <excludedGroups>nightly</excludedGroups>
+            <groups>${test.groups} &amp; (${test.packaged})</groups>
             <includes><include>**/*Test.java</include></includes>
           </configuration>
           <executions>
@@ -253,13 +258,14 @@
         </plugins>
       </build>
     </profile>
-    <!-- Runs only the long tests. They need the lab and its images, so run './raft test' first. Then: mvn -Pnightly -Dquick test -->
+    <!-- Runs only the long tests, one at a time: mvn -Pnightly -Dquick verify -->
     <profile>
       <id>nightly</id>
       <properties>
         <test.groups>nightly</test.groups>
         <test.threads>1</test.threads>
-        <test.excludedGroups/>
+        <test.forks>1</test.forks>
+        <test.shellForks>1</test.shellForks>
       </properties>
     </profile>
     <!-- Publishes the checker as a library; CONTRIBUTING.md has the command. -->

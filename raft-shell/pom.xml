@@ -41,6 +41,13 @@
       <artifactId>jline</artifactId>
       <version>${jline.version}</version>
     </dependency>
+    <!-- A test compares the API of this library with that of earlier releases, so Maven must build it first. -->
+    <dependency>
+      <groupId>raftlab</groupId>
+      <artifactId>raft-checker-junit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The browser tests use the installed Chromium and its driver, so Selenium downloads no browser. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
@@ -132,12 +139,12 @@
         <executions>
           <execution>
             <id>default</id>
-            <configuration><forkCount>2</forkCount><groups>containers &amp; !apart</groups></configuration>
+            <configuration><forkCount>${test.shellForks}</forkCount><groups>${test.groups} &amp; containers &amp; !apart</groups></configuration>
           </execution>
           <execution>
             <id>apart</id>
             <goals><goal>integration-test</goal></goals>
-            <configuration><groups>apart | ((browser | terminal) &amp; !containers)</groups></configuration>
+            <configuration><groups>${test.groups} &amp; (apart | ((${test.packaged}) &amp; !containers))</groups></configuration>
           </execution>
         </executions>
       </plugin>

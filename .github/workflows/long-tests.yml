@@ -20,10 +20,8 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - name: Build the lab and its images with a short run
-        run: ./raft test --cluster docker --nodes 1 --faults none --time-limit 3s
       - name: Long tests
-        run: mvn -B -Pnightly -Dquick test
+        run: ./raft dev verify -Pnightly -Dquick
         env:
           RAFT_CONTAINERS: required
       - name: Keep the test reports
@@ -31,7 +29,7 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: test-reports
-          path: "**/target/surefire-reports"
+          path: "**/target/*-reports"
           retention-days: 60
   platforms:
     runs-on: ubuntu-24.04

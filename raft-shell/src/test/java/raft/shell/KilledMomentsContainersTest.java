@@ -271,6 +271,7 @@ final class KilledMomentsContainersTest {
     }
 
     /** Tests all moments, one after the other. */
+    @Tag("containers")
     @Tag("nightly")
     @ParameterizedTest
     @EnumSource

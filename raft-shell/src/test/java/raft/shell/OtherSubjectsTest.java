@@ -32,7 +32,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /** Nights, the project's file and following, for subjects that need no containers. */
-@Tag("terminal") // These tests start the built lab.
+@Tag("packaged")
 final class OtherSubjectsTest {
     private static final Path STORE = CommandRun.HOME.resolve("examples/store.py");
     private static final Path RAFT = CommandRun.HOME.resolve("examples/raft.py");

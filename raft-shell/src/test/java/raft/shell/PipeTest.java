@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** The reader of a pipe may stop early, as {@code head} does. That is not an error. */
-@Tag("terminal")
+@Tag("packaged")
 final class PipeTest {
     @TempDir private Path folder;
 
@@ -29,7 +29,6 @@ final class PipeTest {
                 new ProcessBuilder(
                         "bash", "-c", "./raft " + words + " | head -n 1; exit ${PIPESTATUS[0]}");
         builder.directory(CommandRun.HOME.toFile());
-        builder.environment().put("RAFT_NO_BUILD", "1");
         Path err = folder.resolve("err.txt");
         builder.redirectError(err.toFile());
         Process process = builder.start();

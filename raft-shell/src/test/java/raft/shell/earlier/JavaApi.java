@@ -38,10 +38,6 @@ final class JavaApi {
                         .toList());
     }
 
-    static boolean isBuilt() {
-        return Files.exists(HOME.resolve("harness/checker-junit/target/classes"));
-    }
-
     static List<String> documented() throws IOException {
         List<String> types = new ArrayList<>();
         for (String line : Files.readAllLines(HOME.resolve("docs/compatibility.md"))) {

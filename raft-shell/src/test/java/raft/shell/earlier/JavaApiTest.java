@@ -1,7 +1,6 @@
 package raft.shell.earlier;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +33,6 @@ final class JavaApiTest {
     @ParameterizedTest
     @MethodSource("raft.shell.Releases#all")
     void noSignatureOfAReleaseIsGoneOrChanged(Path release) throws IOException {
-        assumeTrue(JavaApi.isBuilt(), "harness/checker-junit is not built; run all modules");
         List<String> released =
                 Files.readAllLines(release.resolve("api.txt")).stream()
                         .map(JavaApiTest::moved)
