@@ -57,7 +57,9 @@ public final class HelpTopics {
                         "  length=N     most steps in a transaction (default: 4)",
                         "  isolation=L  what transactions must keep: strict-serializable"
                                 + " (default),",
-                        "               serializable, snapshot-isolation or read-committed",
+                        "               serializable, snapshot-isolation, read-committed, or one"
+                                + " of",
+                        "               their session levels in docs/transactions.md",
                         "  cas=off      only reads and writes (workload 'register' only)",
                         "  sessions=off do not deduplicate retried requests (workload 'retries'"
                                 + " only)"));

@@ -5,37 +5,98 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How well transactions on lists are kept apart, from the weakest level to the strongest. The
- * definitions are those of Adya (1999). Each level has a model. Its {@link Model#step} runs one
- * transaction after the other; the checker knows what else the level allows.
+ * How well transactions on lists are kept apart. The definitions are those of Adya (1999), and the
+ * names those of Elle. A level forbids the anomalies of its {@link #base}, and may demand an {@link
+ * Order} too. Each level has a model. Its {@link Model#step} runs one transaction after the other;
+ * the checker knows what else the level allows.
  */
 public enum Isolation {
     /** No transaction sees or overwrites the appends of one that has not committed. */
-    READ_COMMITTED("read-committed", "read committed"),
+    READ_COMMITTED("read-committed", "read committed", null, Order.ANY),
+    /** Read committed, and each client's transactions commit in their order. */
+    STRONG_SESSION_READ_COMMITTED(
+            "strong-session-read-committed",
+            "read committed in the order of each session",
+            READ_COMMITTED,
+            Order.SESSION),
+    /** Read committed, and a transaction that ended before another began commits first. */
+    STRONG_READ_COMMITTED(
+            "strong-read-committed",
+            "read committed in real time",
+            READ_COMMITTED,
+            Order.REAL_TIME),
     /**
      * Each transaction reads one snapshot, and two concurrent transactions do not both append to a
      * key.
      */
-    SNAPSHOT_ISOLATION("snapshot-isolation", "snapshot-isolated"),
+    SNAPSHOT_ISOLATION("snapshot-isolation", "snapshot-isolated", null, Order.ANY),
+    /** Snapshot isolation, and a snapshot has the earlier transactions of its client. */
+    STRONG_SESSION_SNAPSHOT_ISOLATION(
+            "strong-session-snapshot-isolation",
+            "snapshot-isolated in the order of each session",
+            SNAPSHOT_ISOLATION,
+            Order.SESSION),
+    /** Snapshot isolation, and a snapshot has all transactions that ended before its own began. */
+    STRONG_SNAPSHOT_ISOLATION(
+            "strong-snapshot-isolation",
+            "snapshot-isolated in real time",
+            SNAPSHOT_ISOLATION,
+            Order.REAL_TIME),
     /** The transactions seem to run one after the other. */
-    SERIALIZABLE("serializable", "serializable"),
+    SERIALIZABLE("serializable", "serializable", null, Order.ANY),
+    /** Serializable, and each client's transactions keep their order. */
+    STRONG_SESSION_SERIALIZABLE(
+            "strong-session-serializable",
+            "serializable in the order of each session",
+            SERIALIZABLE,
+            Order.SESSION),
     /** Serializable, and a transaction that ended before another began comes first. */
-    STRICT_SERIALIZABLE("strict-serializable", "strictly serializable");
+    STRICT_SERIALIZABLE(
+            "strict-serializable", "strictly serializable", SERIALIZABLE, Order.REAL_TIME);
+
+    /**
+     * Which acknowledged transactions must precede one that begins later. Each includes those
+     * before it.
+     */
+    public enum Order {
+        /** None. */
+        ANY,
+        /** Those of the same process. */
+        SESSION,
+        /** All. */
+        REAL_TIME
+    }
 
     private static final Model SERIAL = Model.of("", Map.<Value, Chain>of(), Isolation::run);
 
     private final String label;
     private final String adjective;
+    private final Isolation base;
+    private final Order order;
 
-    Isolation(String label, String adjective) {
+    Isolation(String label, String adjective, @Nullable Isolation base, Order order) {
         this.label = label;
         this.adjective = adjective;
+        this.base = base == null ? this : base;
+        this.order = order;
+    }
+
+    /** Returns this level without its order: read committed, snapshot isolation or serializable. */
+    public Isolation base() {
+        return base;
+    }
+
+    public Order order() {
+        return order;
     }
 
     /** Returns the name that users type. It is also the name of the model. */
@@ -47,8 +108,9 @@ public enum Isolation {
         return SERIAL.withName(label);
     }
 
+    /** Returns whether this level forbids all that the other does. Some levels are incomparable. */
     public boolean isAtLeast(Isolation other) {
-        return compareTo(other) >= 0;
+        return base.compareTo(other.base) >= 0 && order.compareTo(other.order) >= 0;
     }
 
     /** Returns the level of a model, or null if the model is not one of transactions. */
@@ -68,10 +130,11 @@ public enum Isolation {
      * Reads what a user typed: a level, or several with commas as in Elle, of which the strongest
      * counts.
      *
-     * @throws IllegalArgumentException if a name is not that of a level
+     * @throws IllegalArgumentException if a name is not that of a level, or no level is the
+     *     strongest
      */
     public static Isolation parse(String names) {
-        Isolation strongest = READ_COMMITTED;
+        Set<Isolation> levels = EnumSet.noneOf(Isolation.class);
         for (String name : names.split(",", -1)) {
             Isolation level =
                     named(name.strip().replace("strong-serializable", STRICT_SERIALIZABLE.label));
@@ -84,7 +147,15 @@ public enum Isolation {
                                                 .map(Isolation::label)
                                                 .collect(Collectors.joining(", "))));
             }
-            strongest = level.isAtLeast(strongest) ? level : strongest;
+            levels.add(level);
+        }
+        Isolation strongest = Collections.max(levels);
+        for (Isolation level : levels) {
+            if (!strongest.isAtLeast(level)) {
+                throw new IllegalArgumentException(
+                        "neither of the levels %s and %s includes the other; check one at a time"
+                                .formatted(level.label, strongest.label));
+            }
         }
         return strongest;
     }

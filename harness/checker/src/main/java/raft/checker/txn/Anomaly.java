@@ -65,8 +65,13 @@ public record Anomaly(
             return label;
         }
 
-        String label(boolean realTime) {
-            return label + (realTime ? "-realtime" : "");
+        String label(Isolation.Order needed) {
+            return label
+                    + switch (needed) {
+                        case ANY -> "";
+                        case SESSION -> "-process";
+                        case REAL_TIME -> "-realtime";
+                    };
         }
     }
 
@@ -98,6 +103,25 @@ public record Anomaly(
 
     /** Returns a name such as "G-single-realtime". */
     public String name() {
-        return kind.label(realTime);
+        return kind.label(order());
+    }
+
+    /** Returns whether a level forbids this anomaly. */
+    public boolean breaks(Isolation level) {
+        return kind.breaks(level) && level.order().compareTo(order()) >= 0;
+    }
+
+    private Isolation.Order order() {
+        return realTime
+                ? Isolation.Order.REAL_TIME
+                : orderOf(cycle.stream().map(Link::dependency).toList());
+    }
+
+    /** Returns the order that a cycle with these dependencies needs. */
+    static Isolation.Order orderOf(List<Dependency> cycle) {
+        if (cycle.contains(Dependency.REAL_TIME)) {
+            return Isolation.Order.REAL_TIME;
+        }
+        return cycle.contains(Dependency.PROCESS) ? Isolation.Order.SESSION : Isolation.Order.ANY;
     }
 }

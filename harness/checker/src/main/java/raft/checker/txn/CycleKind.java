@@ -16,8 +16,10 @@ import java.util.stream.Stream;
  *
  * @param kind G0, G1c, G-single, G-nonadjacent or G2-item. Each includes the cycles of those before
  *     it
+ * @param temporal whether the cycle may use the order of sessions or of real time. A graph has only
+ *     the one that its level demands
  */
-record CycleKind(Anomaly.Kind kind, boolean realTime) {
+record CycleKind(Anomaly.Kind kind, boolean temporal) {
 
     static final int FORBIDDEN = -1;
 
@@ -35,12 +37,12 @@ record CycleKind(Anomaly.Kind kind, boolean realTime) {
     /** Returns the kinds that a level forbids, the most serious first. */
     static List<CycleKind> forbiddenBy(Isolation level) {
         return Stream.of(false, true)
-                .filter(realTime -> !realTime || level == Isolation.STRICT_SERIALIZABLE)
+                .filter(temporal -> !temporal || level.order() != Isolation.Order.ANY)
                 .flatMap(
-                        realTime ->
+                        temporal ->
                                 KINDS.stream()
                                         .filter(kind -> kind.breaks(level))
-                                        .map(kind -> new CycleKind(kind, realTime)))
+                                        .map(kind -> new CycleKind(kind, temporal)))
                 .toList();
     }
 
@@ -63,7 +65,7 @@ record CycleKind(Anomaly.Kind kind, boolean realTime) {
                     case 1 -> Anomaly.Kind.G_SINGLE;
                     default -> adjacent ? Anomaly.Kind.G2_ITEM : Anomaly.Kind.G_NONADJACENT;
                 };
-        return new CycleKind(kind, cycle.contains(Dependency.REAL_TIME));
+        return new CycleKind(kind, cycle.stream().anyMatch(Dependency::isTemporal));
     }
 
     int stateCount() {
@@ -84,7 +86,7 @@ record CycleKind(Anomaly.Kind kind, boolean realTime) {
                     case WRITE_READ -> kind != Anomaly.Kind.G0;
                     case READ_WRITE ->
                             kind != Anomaly.Kind.G0 && kind != Anomaly.Kind.G1C && state == 0;
-                    case REAL_TIME -> realTime;
+                    case REAL_TIME, PROCESS -> temporal;
                 };
         if (!allowed) {
             return FORBIDDEN;
@@ -105,6 +107,6 @@ record CycleKind(Anomaly.Kind kind, boolean realTime) {
 
     /** Returns the narrowest kind that has components and includes this one. */
     CycleKind withComponents() {
-        return hasComponents() ? this : new CycleKind(Anomaly.Kind.G_NONADJACENT, realTime);
+        return hasComponents() ? this : new CycleKind(Anomaly.Kind.G_NONADJACENT, temporal);
     }
 }

@@ -9,12 +9,19 @@ public enum Dependency {
     /** The first read a list that did not yet have an append of the second. */
     READ_WRITE("rw"),
     /** The first ended before the second began. */
-    REAL_TIME("rt");
+    REAL_TIME("rt"),
+    /** The first ended before the same process began the second. */
+    PROCESS("process");
 
     private final String label;
 
     Dependency(String label) {
         this.label = label;
+    }
+
+    /** Returns whether this dependency comes from the order of the events, not from the lists. */
+    boolean isTemporal() {
+        return this == REAL_TIME || this == PROCESS;
     }
 
     /** Returns the abbreviation of Adya and Elle. */

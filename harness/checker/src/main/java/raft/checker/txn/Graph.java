@@ -62,7 +62,7 @@ final class Graph {
         this.versions = versions;
         this.level = level;
         this.limits = limits;
-        firstOfKeys = txns.count() * (level == Isolation.STRICT_SERIALIZABLE ? 2 : 1);
+        firstOfKeys = txns.count() * (level.order() == Isolation.Order.REAL_TIME ? 2 : 1);
         nodeCount = firstOfKeys + txns.lists().keyCount();
         updaters = updaters();
         firstEdges = new int[nodeCount + 1];
@@ -115,8 +115,10 @@ final class Graph {
                 };
         assumed.forEach(pair -> edges.add(pair.first(), pair.second(), Dependency.WRITE_WRITE));
         for (int txn = 0; txn < txns.count(); txn++) {
-            if (level == Isolation.STRICT_SERIALIZABLE) {
-                ofTime(txn, edges);
+            switch (level.order()) {
+                case ANY -> {}
+                case SESSION -> ofSession(txn, edges);
+                case REAL_TIME -> ofTime(txn, edges);
             }
             int end = versions.committed(txn) ? txns.firstStep(txn + 1) : 0;
             for (int step = txns.firstStep(txn); step < end; step++) {
@@ -127,6 +129,13 @@ final class Graph {
                     ofRead(step, edges);
                 }
             }
+        }
+    }
+
+    private void ofSession(int txn, Edges edges) {
+        int before = txns.previousOfProcess(txn);
+        if (before != Transactions.NONE && versions.committed(txn)) {
+            edges.add(before, txn, Dependency.PROCESS);
         }
     }
 
@@ -150,7 +159,8 @@ final class Graph {
         if (before > 0) {
             edges.add(versions.writerAt(key, before - 1), txn, Dependency.WRITE_WRITE);
         }
-        if (versions.position(append) == Versions.UNSEEN && level != Isolation.READ_COMMITTED) {
+        if (versions.position(append) == Versions.UNSEEN
+                && level.base() != Isolation.READ_COMMITTED) {
             edges.add(firstOfKeys + key, txn, null);
             // Through the junction, the updater would precede itself.
             if (updaters[key] != Transactions.NONE) {
@@ -166,7 +176,7 @@ final class Graph {
         if (length > 0) {
             edges.add(versions.writerAt(key, length - 1), txn, Dependency.WRITE_READ);
         }
-        if (level == Isolation.READ_COMMITTED) {
+        if (level.base() == Isolation.READ_COMMITTED) {
             return;
         }
         if (length < versions.length(key)) {

@@ -12,7 +12,7 @@ import java.util.Map;
  * The two steps that show that one transaction must precede another. A proof is looked up in the
  * history, not in the {@link Graph}. So a mistake in the graph cannot become an accusation.
  *
- * @param fromStep NONE for real time
+ * @param fromStep NONE for real time and the order of a session
  */
 record Proof(int from, int to, Dependency dependency, int fromStep, int toStep) {
 
@@ -30,8 +30,12 @@ record Proof(int from, int to, Dependency dependency, int fromStep, int toStep) 
             int to,
             Dependency dependency,
             boolean assumes) {
-        if (dependency == Dependency.REAL_TIME) {
-            return txns.precedes(from, to)
+        if (dependency.isTemporal()) {
+            boolean precedes =
+                    dependency == Dependency.PROCESS
+                            ? txns.precedesInSession(from, to)
+                            : txns.precedes(from, to);
+            return precedes
                     ? new Proof(from, to, dependency, Transactions.NONE, Transactions.NONE)
                     : null;
         }
@@ -115,9 +119,10 @@ record Proof(int from, int to, Dependency dependency, int fromStep, int toStep) 
         return proofs;
     }
 
-    /** Returns the dependency that two steps along one list amount to, or null. */
+    /** Returns the dependency that two steps along one list or session amount to, or null. */
     private static @Nullable Dependency joined(Dependency first, Dependency second) {
-        if (first == Dependency.WRITE_WRITE && second == Dependency.WRITE_READ) {
+        if ((first == Dependency.WRITE_WRITE && second == Dependency.WRITE_READ)
+                || (first == Dependency.PROCESS && second == first)) {
             return second;
         }
         return second == Dependency.WRITE_WRITE

@@ -87,7 +87,7 @@ final class ReadChecks {
         if (Anomaly.Kind.LOST_UPDATE.breaks(level)) {
             checks.add(appends(this::lostUpdate));
         }
-        if (level == Isolation.STRICT_SERIALIZABLE) {
+        if (level.order() == Isolation.Order.REAL_TIME) {
             checks.add(appends(this::lostAppend));
         }
         for (IntFunction<@Nullable Anomaly> check : checks) {

@@ -2,6 +2,7 @@ package raft.checker.txn;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
+import raft.checker.model.Isolation.Order;
 import raft.checker.txn.Anomaly.Kind;
 
 import java.util.ArrayList;
@@ -192,60 +193,74 @@ final class Sentences {
     }
 
     Anomaly cycle(List<Proof> cycle) {
-        CycleKind kind = CycleKind.of(cycle.stream().map(Proof::dependency).toList());
-        String label = kind.kind().label(kind.realTime());
-        String time = kind.realTime() ? " and with real time" : "";
-        Proof first = cycle.getFirst();
+        List<Dependency> dependencies = cycle.stream().map(Proof::dependency).toList();
+        Kind kind = CycleKind.of(dependencies).kind();
+        Order order = Anomaly.orderOf(dependencies);
         Proof assumed =
                 cycle.stream().filter(proof -> proof.isAssumed(versions)).findFirst().orElse(null);
         String sentence =
                 assumed != null
                         ? "Overlapping appends (%s): %s and %s both appended to key %s, and every order of the appends that nobody read leads to a cycle such as this one."
                                 .formatted(
-                                        label,
+                                        kind.label(order),
                                         name(assumed.fromStep()),
                                         name(assumed.toStep()),
                                         key(assumed.fromStep()))
-                        : switch (kind.kind()) {
-                            case G0 ->
-                                    kind.realTime()
-                                            ? "Appends out of order (%s): the order of the appends of %d transactions contradicts real time."
-                                                    .formatted(label, cycle.size())
-                                            : "Write cycle (%s): the appends of %d transactions are mixed, so none of them can be the first."
-                                                    .formatted(label, cycle.size());
-                            case G1C ->
-                                    kind.realTime()
-                                            ? "Circular information flow (%s): a transaction depends on an append that began only after it had ended."
-                                                    .formatted(label)
-                                            : "Circular information flow (%s): each of %d transactions depends on an append of another, so none of them can be the first."
-                                                    .formatted(label, cycle.size());
-                            case G_SINGLE ->
-                                    "%s (%s): %s missed an append of %s, %s."
-                                            .formatted(
-                                                    kind.realTime() ? "Stale read" : "Read skew",
-                                                    label,
-                                                    txns.name(first.from()),
-                                                    txns.name(first.to()),
-                                                    kind.realTime() && cycle.size() == 2
-                                                            ? "which had ended "
-                                                                    + gap(first.to(), first.from())
-                                                                    + " earlier"
-                                                            : "although "
-                                                                    + txns.name(first.to())
-                                                                    + " must come first");
-                            case G_NONADJACENT ->
-                                    "Long fork (%s): transactions saw some appends and missed others, and no order agrees with all of them%s."
-                                            .formatted(label, time);
-                            default ->
-                                    "Write skew (%s): transactions missed each other's appends, and no order agrees with all of them%s."
-                                            .formatted(label, time);
-                        };
+                        : sentence(kind, order, cycle);
         return anomaly(
-                kind.kind(),
-                kind.realTime(),
+                kind,
+                order == Order.REAL_TIME,
                 sentence,
                 cycle,
                 cycle.stream().mapToInt(proof -> txns.firstStep(proof.from())).toArray());
+    }
+
+    private String sentence(Kind kind, Order order, List<Proof> cycle) {
+        String label = kind.label(order);
+        boolean temporal = order != Order.ANY;
+        String time =
+                order == Order.SESSION ? "the order in which each process ran them" : "real time";
+        String andTime = temporal ? " and with " + time : "";
+        Proof first = cycle.getFirst();
+        return switch (kind) {
+            case G0 ->
+                    temporal
+                            ? "Appends out of order (%s): the order of the appends of %d transactions contradicts %s."
+                                    .formatted(label, cycle.size(), time)
+                            : "Write cycle (%s): the appends of %d transactions are mixed, so none of them can be the first."
+                                    .formatted(label, cycle.size());
+            case G1C ->
+                    temporal
+                            ? "Circular information flow (%s): a transaction depends on an append that began only after it had ended."
+                                    .formatted(label)
+                            : "Circular information flow (%s): each of %d transactions depends on an append of another, so none of them can be the first."
+                                    .formatted(label, cycle.size());
+            case G_SINGLE ->
+                    "%s (%s): %s missed an append of %s, %s."
+                            .formatted(
+                                    temporal ? "Stale read" : "Read skew",
+                                    label,
+                                    txns.name(first.from()),
+                                    txns.name(first.to()),
+                                    whyNotToMiss(first, cycle.size() == 2 ? order : Order.ANY));
+            case G_NONADJACENT ->
+                    "Long fork (%s): transactions saw some appends and missed others, and no order agrees with all of them%s."
+                            .formatted(label, andTime);
+            default ->
+                    "Write skew (%s): transactions missed each other's appends, and no order agrees with all of them%s."
+                            .formatted(label, andTime);
+        };
+    }
+
+    /**
+     * @param order the order that by itself puts the missed transaction first, or ANY
+     */
+    private String whyNotToMiss(Proof miss, Order order) {
+        return switch (order) {
+            case ANY -> "although " + txns.name(miss.to()) + " must come first";
+            case SESSION -> "an earlier transaction of the same client";
+            case REAL_TIME -> "which had ended " + gap(miss.to(), miss.from()) + " earlier";
+        };
     }
 
     private String why(Proof proof) {
@@ -257,6 +272,12 @@ final class Sentences {
                             .formatted(
                                     txns.name(proof.from()),
                                     gap(proof.from(), proof.to()),
+                                    txns.name(proof.to()));
+            case PROCESS ->
+                    "process %d ran %s and then %s."
+                            .formatted(
+                                    txns.process(proof.from()),
+                                    txns.name(proof.from()),
                                     txns.name(proof.to()));
             case WRITE_READ ->
                     "%s, with the %s that %s appended."

@@ -147,9 +147,9 @@ public final class TransactionChecker {
         var graph = new Graph(txns, versions, level, Set.of(), limits);
         var all = new Components(graph, CycleKind.ANY, null, limits);
         List<CycleSearch.Hop> cycle = CycleSearch.worst(graph, all, level, limits);
-        boolean assumes = cycle.isEmpty() && level == Isolation.SNAPSHOT_ISOLATION;
+        boolean assumes = cycle.isEmpty() && level.base() == Isolation.SNAPSHOT_ISOLATION;
         if (assumes) {
-            cycle = new UnseenAppends(txns, versions, all, limits, bytes).cycle();
+            cycle = new UnseenAppends(txns, versions, level, all, limits, bytes).cycle();
         }
         if (!cycle.isEmpty()) {
             return new Result(

@@ -26,18 +26,21 @@ final class Transactions {
     /** Stands for a step that does not exist. */
     static final int NONE = LongIntMap.NONE;
 
-    private static final int FRAME_BYTES = 80;
+    private static final int FRAME_BYTES = 88;
 
     /**
      * What is known about a transaction besides its steps.
      *
      * @param outcome INVOKE if the transaction has no completion
      * @param endedBefore how many transactions had ended when this one began
+     * @param previousOfProcess the last transaction that was acknowledged to this process before,
+     *     or NONE
      */
     private record Frame(
             Type outcome,
             int firstStep,
             int endedBefore,
+            int previousOfProcess,
             long process,
             long beginIndex,
             long beginNanos,
@@ -66,13 +69,14 @@ final class Transactions {
 
     private final IntList lastStepOfKey = new IntList();
     private final LongIntMap appends = new LongIntMap();
+    private final LongIntMap lastOfProcess = new LongIntMap();
 
     /**
      * Under read committed, a store may show a transaction its own appends before it has decided
      * their place in the list. They are then cut off the lists that the transaction read.
      */
     Transactions(Isolation level) {
-        hidesOwnAppends = level == Isolation.READ_COMMITTED;
+        hidesOwnAppends = level.base() == Isolation.READ_COMMITTED;
     }
 
     /**
@@ -89,6 +93,7 @@ final class Transactions {
                         end.type(),
                         stepCount(),
                         endedBefore,
+                        lastOfProcess.lookup(begin.process()),
                         begin.process(),
                         begin.index(),
                         begin.timeNanos(),
@@ -96,6 +101,9 @@ final class Transactions {
                         end.timeNanos(),
                         shared(end.node() == null ? begin.node() : end.node()),
                         shared(end.error())));
+        if (isOk(txn)) {
+            lastOfProcess.put(begin.process(), txn);
+        }
         for (TxnStep given : steps) {
             int step = stepCount();
             int key = lists.key(given.key());
@@ -188,6 +196,23 @@ final class Transactions {
     /** Returns whether the first transaction was acknowledged before the second began. */
     boolean precedes(int first, int second) {
         return first < endedBefore(second) && isOk(first);
+    }
+
+    /** Returns the last transaction that was acknowledged to the same process before, or NONE. */
+    int previousOfProcess(int txn) {
+        return frames.get(txn).previousOfProcess;
+    }
+
+    long process(int txn) {
+        return frames.get(txn).process;
+    }
+
+    /**
+     * Returns whether the first transaction was acknowledged to the process that then ran the
+     * second.
+     */
+    boolean precedesInSession(int first, int second) {
+        return first < second && isOk(first) && process(first) == process(second);
     }
 
     int owner(int step) {
@@ -303,6 +328,7 @@ final class Transactions {
         return (long) FRAME_BYTES * count()
                 + 5 * owners.sizeBytes()
                 + appends.sizeBytes()
+                + lastOfProcess.sizeBytes()
                 + lists.sizeBytes()
                 + textBytes;
     }

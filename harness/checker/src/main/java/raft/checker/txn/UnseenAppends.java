@@ -32,6 +32,7 @@ final class UnseenAppends {
 
     private final Transactions txns;
     private final Versions versions;
+    private final Isolation level;
     private final Components all;
     private final Limits limits;
     private final Set<Pair> assumed = new LinkedHashSet<>();
@@ -43,9 +44,15 @@ final class UnseenAppends {
      * @param heldBytes the memory that the check holds already
      */
     UnseenAppends(
-            Transactions txns, Versions versions, Components all, Limits limits, long heldBytes) {
+            Transactions txns,
+            Versions versions,
+            Isolation level,
+            Components all,
+            Limits limits,
+            long heldBytes) {
         this.txns = txns;
         this.versions = versions;
+        this.level = level;
         this.all = all;
         this.limits = limits;
         Map<Long, Set<Integer>> rivals = new HashMap<>();
@@ -78,7 +85,6 @@ final class UnseenAppends {
         if (assumed.isEmpty()) {
             return List.of();
         }
-        Isolation level = Isolation.SNAPSHOT_ISOLATION;
         List<CycleSearch.Hop> cycle =
                 CycleSearch.worst(
                         new Graph(txns, versions, level, assumed, limits), all, level, limits);

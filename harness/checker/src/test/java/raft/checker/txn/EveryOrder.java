@@ -20,36 +20,41 @@ import java.util.stream.Stream;
 final class EveryOrder {
 
     /** A transaction with an unknown outcome never ends, and its reads do not count. */
-    private record Txn(long begin, long end, boolean ok, List<TxnStep> steps) {}
+    private record Txn(long process, long begin, long end, boolean ok, List<TxnStep> steps) {}
 
     private final Isolation level;
+
+    /** The transactions that have committed in the order that is being tried. */
+    private final List<Txn> done = new ArrayList<>();
 
     private EveryOrder(Isolation level) {
         this.level = level;
     }
 
     static boolean isValid(History history, Isolation level) {
-        Map<Long, Txn> txns = new HashMap<>();
+        List<Txn> txns = new ArrayList<>();
+        Map<Long, Txn> open = new HashMap<>();
         for (HistoryEvent event : history.events()) {
             List<TxnStep> steps = TxnStep.of(event.value());
+            Txn begun = open.remove(event.process());
             switch (event.type()) {
                 case INVOKE ->
-                        txns.put(
-                                event.process(),
-                                new Txn(event.index(), Long.MAX_VALUE, false, steps));
-                case OK ->
-                        txns.put(
+                        open.put(
                                 event.process(),
                                 new Txn(
-                                        txns.get(event.process()).begin,
+                                        event.process(),
                                         event.index(),
-                                        true,
+                                        Long.MAX_VALUE,
+                                        false,
                                         steps));
-                case FAIL -> txns.remove(event.process());
-                case INFO -> {}
+                case OK ->
+                        txns.add(new Txn(begun.process, begun.begin, event.index(), true, steps));
+                case FAIL -> {}
+                case INFO -> txns.add(begun);
             }
         }
-        return new EveryOrder(level).continues(List.copyOf(txns.values()), List.of(Map.of()));
+        txns.addAll(open.values());
+        return new EveryOrder(level).continues(txns, List.of(Map.of()));
     }
 
     private boolean continues(List<Txn> left, List<Map<Value, List<Value>>> states) {
@@ -57,29 +62,50 @@ final class EveryOrder {
             return true;
         }
         for (Txn next : left) {
-            boolean tooEarly =
-                    level == Isolation.STRICT_SERIALIZABLE
-                            && left.stream().anyMatch(other -> other.end < next.begin);
-            if (tooEarly || !canCommit(next, states)) {
+            if (left.stream().anyMatch(other -> mustPrecede(other, next))
+                    || !canCommit(next, states)) {
                 continue;
             }
             Map<Value, List<Value>> after = new HashMap<>(states.getLast());
             next.steps.forEach(step -> apply(step, after));
+            done.add(next);
             if (continues(
                     left.stream().filter(other -> !other.equals(next)).toList(),
                     Stream.concat(states.stream(), Stream.of(after)).toList())) {
                 return true;
             }
+            done.removeLast();
         }
         return false;
     }
 
+    private boolean mustPrecede(Txn first, Txn second) {
+        return first.end < second.begin
+                && switch (level.order()) {
+                    case ANY -> false;
+                    case SESSION -> first.process == second.process;
+                    case REAL_TIME -> true;
+                };
+    }
+
+    /** Returns the number of the oldest state that has all that must precede a transaction. */
+    private int oldestSnapshot(Txn txn) {
+        int count = done.size();
+        while (count > 0 && !mustPrecede(done.get(count - 1), txn)) {
+            count--;
+        }
+        return count;
+    }
+
     private boolean canCommit(Txn txn, List<Map<Value, List<Value>>> states) {
         Map<Value, List<Value>> latest = states.getLast();
-        return switch (level) {
-            case STRICT_SERIALIZABLE, SERIALIZABLE -> fits(txn, latest, latest);
-            case SNAPSHOT_ISOLATION -> states.stream().anyMatch(state -> fits(txn, state, latest));
-            case READ_COMMITTED -> !txn.ok || readsOnlyCommitted(txn, states);
+        return switch (level.base()) {
+            case SERIALIZABLE -> fits(txn, latest, latest);
+            case SNAPSHOT_ISOLATION ->
+                    states.stream()
+                            .skip(oldestSnapshot(txn))
+                            .anyMatch(state -> fits(txn, state, latest));
+            default -> !txn.ok || readsOnlyCommitted(txn, states);
         };
     }
 

@@ -18,16 +18,22 @@ import java.util.stream.Stream;
 /** A store of lists in memory, and clients that record random transactions on it. */
 final class ListStore {
 
-    /** How the store works. The first four are correct, each for its level. */
+    /** How the store works. The first seven are correct, each for its level. */
     enum Design {
         /** Runs a transaction at one moment. */
         ATOMIC,
         /** As ATOMIC, but a transaction that only reads may get an old state. */
         OLD_READS,
+        /** As OLD_READS, but the state is no older than the client's last transaction. */
+        SESSION_READS,
         /**
          * Reads a snapshot, and aborts if another transaction has appended to the same key since.
          */
         SNAPSHOTS,
+        /** As SNAPSHOTS, but the snapshot is no older than the client's last transaction. */
+        SESSION_SNAPSHOTS,
+        /** As SNAPSHOTS, but the snapshot is the latest commit. */
+        LATEST_SNAPSHOTS,
         /** Each read sees the latest commit. Appends wait for the commit. */
         LATEST_COMMIT,
         /** Each step takes effect at once. */
@@ -44,7 +50,11 @@ final class ListStore {
         /** Runs all appends of a transaction before its reads. */
         APPENDS_FIRST,
         REVERSES_APPENDS,
-        INVENTS_ELEMENTS
+        INVENTS_ELEMENTS;
+
+        boolean takesSnapshots() {
+            return this == SNAPSHOTS || this == SESSION_SNAPSHOTS || this == LATEST_SNAPSHOTS;
+        }
     }
 
     private static final class Running {
@@ -67,6 +77,13 @@ final class ListStore {
     private final List<Map<Value, List<Value>>> states = new ArrayList<>(List.of(Map.of()));
     private final List<Running> running = new ArrayList<>();
     private final List<HistoryEvent> events = new ArrayList<>();
+
+    /** The processes whose last transaction has a completion. */
+    private final List<Long> idle = new ArrayList<>();
+
+    /** For each process: the latest state when its last transaction was acknowledged. */
+    private final Map<Long, Integer> known = new HashMap<>();
+
     private long elementCount;
 
     private ListStore(Design design, long seed) {
@@ -96,7 +113,9 @@ final class ListStore {
                                     ? TxnStep.read(key)
                                     : TxnStep.append(key, Value.of(++elementCount)));
                 }
-                running.add(new Running(begun++, steps));
+                long process = idle.isEmpty() ? begun : idle.remove(random.nextInt(idle.size()));
+                begun++;
+                running.add(new Running(process, steps));
                 record(running.getLast(), Type.INVOKE, steps);
             } else {
                 advance(running.get(random.nextInt(running.size())));
@@ -125,8 +144,9 @@ final class ListStore {
             }
         } else if (design != Design.NO_ISOLATION && !txn.committed && random.nextInt(20) == 0) {
             txn.ended = true;
-        } else if (!List.of(Design.SNAPSHOTS, Design.LATEST_COMMIT, Design.NO_ISOLATION)
-                .contains(design)) {
+        } else if (!design.takesSnapshots()
+                && design != Design.LATEST_COMMIT
+                && design != Design.NO_ISOLATION) {
             while (txn.done.size() < txn.asked.size()) {
                 step(txn);
             }
@@ -140,11 +160,18 @@ final class ListStore {
 
     private void step(Running txn) {
         if (txn.snapshot < 0) {
-            boolean mayBeOld =
-                    design == Design.SNAPSHOTS
-                            || (design == Design.OLD_READS
-                                    && txn.asked.stream().allMatch(TxnStep::isRead));
-            txn.snapshot = mayBeOld ? recent() : states.size() - 1;
+            int latest = states.size() - 1;
+            int old = recent();
+            int ofSession = Math.max(old, known.getOrDefault(txn.process, 0));
+            boolean onlyReads = txn.asked.stream().allMatch(TxnStep::isRead);
+            txn.snapshot =
+                    switch (design) {
+                        case OLD_READS -> onlyReads ? old : latest;
+                        case SESSION_READS -> onlyReads ? ofSession : latest;
+                        case SNAPSHOTS -> old;
+                        case SESSION_SNAPSHOTS -> ofSession;
+                        default -> latest;
+                    };
         }
         TxnStep step = txn.asked.get(txn.done.size());
         if (!step.isRead()) {
@@ -176,7 +203,7 @@ final class ListStore {
         txn.ended = true;
         List<TxnStep> appends = new ArrayList<>(appends(txn.asked));
         txn.committed =
-                design != Design.SNAPSHOTS
+                !design.takesSnapshots()
                         || appends.stream()
                                 .allMatch(
                                         step ->
@@ -228,6 +255,12 @@ final class ListStore {
     }
 
     private void record(Running txn, Type type, List<TxnStep> steps) {
+        if (type != Type.INVOKE) {
+            idle.add(txn.process);
+        }
+        if (type == Type.OK) {
+            known.put(txn.process, states.size() - 1);
+        }
         events.add(
                 new HistoryEvent(
                         events.size(),

@@ -53,6 +53,9 @@ class RandomTransactionsTest {
             assertThat(found == null)
                     .as("seed %d: %s", seed, found)
                     .isEqualTo(EveryOrder.isValid(history, level));
+            assertThat(found == null || found.breaks(level))
+                    .as("seed %d: %s", seed, found)
+                    .isTrue();
             violations += found == null ? 0 : 1;
         }
         assertThat(violations).isBetween(HISTORIES / 10, HISTORIES / 2);
@@ -62,8 +65,11 @@ class RandomTransactionsTest {
     @CsvSource({
         "ATOMIC, STRICT_SERIALIZABLE",
         "OLD_READS, SERIALIZABLE",
+        "SESSION_READS, STRONG_SESSION_SERIALIZABLE",
         "SNAPSHOTS, SNAPSHOT_ISOLATION",
-        "LATEST_COMMIT, READ_COMMITTED"
+        "SESSION_SNAPSHOTS, STRONG_SESSION_SNAPSHOT_ISOLATION",
+        "LATEST_SNAPSHOTS, STRONG_SNAPSHOT_ISOLATION",
+        "LATEST_COMMIT, STRONG_READ_COMMITTED"
     })
     void correctStoreIsAccusedOnlyAtStrongerLevels(Design design, Isolation kept) {
         Set<Isolation> accused = EnumSet.noneOf(Isolation.class);
@@ -78,10 +84,14 @@ class RandomTransactionsTest {
                 }
             }
         }
+        // All these stores commit in real time, which is all that strong read committed demands.
         assertThat(accused)
                 .containsExactlyElementsOf(
                         Stream.of(Isolation.values())
-                                .filter(level -> !kept.isAtLeast(level))
+                                .filter(
+                                        level ->
+                                                !kept.isAtLeast(level)
+                                                        && level.base() != Isolation.READ_COMMITTED)
                                 .toList());
     }
 
@@ -99,6 +109,11 @@ class RandomTransactionsTest {
         "G-single-realtime, OLD_READS, STRICT_SERIALIZABLE",
         "G-nonadjacent-realtime, SNAPSHOTS, STRICT_SERIALIZABLE",
         "G2-item-realtime, SNAPSHOTS, STRICT_SERIALIZABLE",
+        "G0-process, ACKNOWLEDGES_EARLY, STRONG_SESSION_READ_COMMITTED",
+        "G1c-process, ACKNOWLEDGES_EARLY, STRONG_SESSION_READ_COMMITTED",
+        "G-single-process, OLD_READS, STRONG_SESSION_SERIALIZABLE",
+        "G-nonadjacent-process, SNAPSHOTS, STRONG_SESSION_SNAPSHOT_ISOLATION",
+        "G2-item-process, SESSION_SNAPSHOTS, STRONG_SESSION_SERIALIZABLE",
         "lost-append, DROPS_AN_APPEND, READ_COMMITTED",
         "lost-append-realtime, DROPS_AN_APPEND, STRICT_SERIALIZABLE",
         "duplicate-append, REPEATS_AN_APPEND, READ_COMMITTED",
