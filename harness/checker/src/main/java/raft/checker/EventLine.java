@@ -26,7 +26,11 @@ public final class EventLine {
                         Value.shortened(event.f()),
                         event.key() instanceof Value.Nil ? "" : "key " + Value.shown(event.key()),
                         asksNothing ? "" : event.shownValue(),
-                        event.node() == null ? "" : "  at " + Value.shortened(event.node()))
+                        event.isImplied()
+                                ? "  (not recorded)"
+                                : event.node() == null
+                                        ? ""
+                                        : "  at " + Value.shortened(event.node()))
                 .stripTrailing();
     }
 }

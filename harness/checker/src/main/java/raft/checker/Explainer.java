@@ -7,6 +7,7 @@ import raft.checker.collect.IntList;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 import raft.checker.model.Model;
+import raft.checker.model.Models;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -287,7 +288,8 @@ final class Explainer {
     }
 
     private Verdict.@Nullable DeadEnd deadEnd(Part small, Check.Walk walk) {
-        if (!(walk.outcome() instanceof Impossible stuck)) {
+        // An echo has no state to show.
+        if (!(walk.outcome() instanceof Impossible stuck) || model.equals(Models.ECHO)) {
             return null;
         }
         List<Verdict.Possible> possible = new ArrayList<>();

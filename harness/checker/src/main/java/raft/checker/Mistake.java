@@ -44,6 +44,13 @@ final class Mistake {
      */
     static String of(List<HistoryEvent> events, Part part, int stuck, List<String> possible) {
         var mistake = new Mistake(events, part, new int[] {stuck});
+        if (mistake.call(0).f().equals("echo")) {
+            return "Wrong echo: %s sent %s, but got %s back."
+                    .formatted(
+                            mistake.client(0),
+                            shortened(Value.shown(mistake.call(0).value())),
+                            shortened(Value.shown(mistake.answer(0))));
+        }
         return mistake.kind("Impossible answer")
                 + mistake.did(0)
                 + (possible.isEmpty()
@@ -89,7 +96,9 @@ final class Mistake {
             case OVERTOOK ->
                     kind("Wrong order") + did(2) + ", but an older element was still in the queue.";
             case WAS_NOT_EMPTY ->
-                    kind("Lost element") + who(0) + " found the queue empty, but it was not.";
+                    kind(Losses.ofQueue(events, part, culprits))
+                            + who(0)
+                            + " found the queue empty, but it was not.";
             case WAS_HELD ->
                     kind("Broken lock")
                             + client(0)
@@ -108,7 +117,9 @@ final class Mistake {
                             + " and "
                             + who(1)
                             + " returned incompatible answers.";
-            case COUNTS_TOO_FEW, WENT_BACK -> kind("Lost update") + wrongTotal(countsDown());
+            case COUNTS_TOO_FEW, WENT_BACK ->
+                    kind(Losses.ofCounter(events, part, culprits[0], countsDown()))
+                            + wrongTotal(countsDown());
             case COUNTS_TOO_MANY -> kind("Invented value") + wrongTotal(!countsDown());
             case IS_NO_SUM -> kind("Invented value") + did(0) + ".";
             case ENDED_TOO_EARLY -> endedTooEarly();

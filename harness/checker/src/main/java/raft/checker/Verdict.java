@@ -11,7 +11,10 @@ import java.util.List;
 public sealed interface Verdict {
     long operationCount();
 
-    /** The history is linearizable, or its transactions keep their level of isolation. */
+    /**
+     * The history is linearizable, or its transactions keep their level of isolation. That is also
+     * true if no operation succeeded.
+     */
     record Valid(long operationCount) implements Verdict {}
 
     /** The history is not linearizable, or its transactions break their level of isolation. */

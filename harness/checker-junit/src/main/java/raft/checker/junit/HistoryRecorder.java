@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.Budget;
 import raft.checker.Checker;
 import raft.checker.ExplanationText;
+import raft.checker.Successes;
 import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
@@ -334,8 +335,9 @@ public final class HistoryRecorder {
     /**
      * Checks what was recorded so far.
      *
-     * @throws AssertionError if the history is not linearizable, or if that could not be decided.
-     *     The message explains why, and names a file with the whole history
+     * @throws AssertionError if the history is not linearizable, if that could not be decided, or
+     *     if no operation succeeded. The message explains why, and names a file with the whole
+     *     history
      */
     public void check() {
         History history = history();
@@ -344,7 +346,12 @@ public final class HistoryRecorder {
         }
         String promise = Isolation.promiseOf(log.model.name());
         switch (Checker.check(history, log.model, Budget.DEFAULT)) {
-            case Verdict.Valid valid -> {}
+            case Verdict.Valid valid -> {
+                String lack = Successes.of(history.events()).lack();
+                if (lack != null) {
+                    throw failure("Not enough evidence: " + lack + ".", history);
+                }
+            }
             case Verdict.Violation violation ->
                     throw failure(
                             "The operations are not "

@@ -198,4 +198,12 @@ class HistoryRecorderTest {
                 .hasMessageContaining("Stale read");
         history.model(Isolation.SERIALIZABLE.model()).check();
     }
+
+    @Test
+    void historyInWhichEveryTransactionRolledBackIsNotEnoughEvidence() {
+        var history = new HistoryRecorder();
+        history.transaction().append("x", 1).run(Optional::empty);
+
+        assertThatThrownBy(history::check).hasMessageContaining("no operation succeeded (1 failed");
+    }
 }

@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * A position in a text, for the small hand-written parsers of this package. It knows the file and
@@ -40,6 +43,9 @@ final class Cursor {
 
     private int position;
     private int depth;
+
+    /** The EDN sets that were read since the last {@link #forget}. Their values look like lists. */
+    private @Nullable Set<Value> sets;
 
     Cursor(String file, String text, long firstLine) {
         this.file = file;
@@ -100,6 +106,7 @@ final class Cursor {
      * become invalid.
      */
     void forget() {
+        sets = null;
         if (position < CHUNK_CHARS) {
             return;
         }
@@ -109,6 +116,22 @@ final class Cursor {
         length -= position;
         System.arraycopy(text, position, text, 0, length);
         position = 0;
+    }
+
+    /** Remembers that this very value was written as a set. */
+    void markAsSet(Value value) {
+        if (sets == null) {
+            sets = Collections.newSetFromMap(new IdentityHashMap<>());
+        }
+        sets.add(value);
+    }
+
+    /**
+     * Returns whether a value was written as a set of several elements, so that its order means
+     * nothing.
+     */
+    boolean isUnordered(Value value) {
+        return sets != null && sets.contains(value) && Json.elements(value).size() > 1;
     }
 
     /** Throws if the text has bytes that are not UTF-8. */

@@ -39,6 +39,7 @@ final class Drains {
     private long clientEvents;
     private long nextHelper = FIRST_HELPER;
     private long nextIndex = Long.MIN_VALUE;
+    private long latestNanos;
 
     Drains(Remarks remarks, Consumer<HistoryEvent> events) {
         this.remarks = remarks;
@@ -55,13 +56,8 @@ final class Drains {
         }
     }
 
-    /**
-     * Takes the invocation or the completion of a drain.
-     *
-     * @param unordered whether the elements are a set
-     */
-    void drain(Cursor in, int at, HistoryEvent event, boolean unordered)
-            throws HistoryFormatException {
+    /** Takes the invocation or the completion of a drain. */
+    void drain(Cursor in, int at, HistoryEvent event) throws HistoryFormatException {
         clientEvents++;
         Open began = open.remove(event.process());
         if (began == null) {
@@ -77,7 +73,9 @@ final class Drains {
         }
         List<Value> answers =
                 event.type() == Type.OK ? answers(in, at, call, event) : List.of(call.value());
-        boolean inOrder = !unordered && began.clientEvents() + 1 == clientEvents;
+        boolean inOrder =
+                !UnorderedValues.isOrHas(in, event.value())
+                        && began.clientEvents() + 1 == clientEvents;
         if (!inOrder && answers.size() > 2) {
             remarks.count(UNORDERED, in, at);
         }
@@ -149,10 +147,11 @@ final class Drains {
     private void pass(HistoryEvent event) {
         long index = Math.max(nextIndex, event.index());
         nextIndex = index + 1;
-        if (index == event.index()) {
-            events.accept(event);
-        } else {
-            events.accept(event.at(index, event.hasTime() ? event.timeNanos() : index * 1_000_000));
-        }
+        latestNanos =
+                Math.max(latestNanos, event.hasTime() ? event.timeNanos() : index * 1_000_000);
+        events.accept(
+                index == event.index() && latestNanos == event.timeNanos()
+                        ? event
+                        : event.at(index, latestNanos));
     }
 }

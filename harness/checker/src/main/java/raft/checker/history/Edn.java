@@ -5,11 +5,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * Reads the subset of EDN, Clojure's data format, that histories use. A symbol or a keyword
  * (without its colon) becomes a {@link Value.Text}. A set, list or vector becomes a {@link
- * Value.Seq}, and a map becomes a Seq of [key, value] pairs. Tags are dropped.
+ * Value.Seq}, and a map becomes a Seq of [key, value] pairs. Tags are dropped. Only {@link
+ * Cursor#isUnordered} tells a set from a list.
  */
 final class Edn {
 
@@ -91,19 +93,14 @@ final class Edn {
                 values.stream().sorted(Comparator.comparing(Value::toString)).toList());
     }
 
-    /** Receives the entries of a map. */
-    interface Entries {
-        void accept(Value key, Value value, boolean isSet);
-    }
-
     private static List<Value> map(Cursor in) throws HistoryFormatException {
         List<Value> pairs = new ArrayList<>();
-        entries(in, (key, value, isSet) -> pairs.add(Value.of(key, value)));
+        entries(in, (key, value) -> pairs.add(Value.of(key, value)));
         return pairs;
     }
 
     /** Reads the entries of a map, in order; the cursor must be at the opening brace. */
-    static void entries(Cursor in, Entries entries) throws HistoryFormatException {
+    static void entries(Cursor in, BiConsumer<Value, Value> entries) throws HistoryFormatException {
         in.enter();
         in.next();
         while (true) {
@@ -122,15 +119,7 @@ final class Edn {
             if (in.peek() == '}') {
                 throw in.errorAt(at, "this key has no value");
             }
-            int from = in.position();
-            char first = in.peek();
-            Value value = valueHere(in);
-            entries.accept(
-                    key,
-                    value,
-                    first == '#'
-                            && value instanceof Value.Seq
-                            && in.between(from, from + 2).equals("#{"));
+            entries.accept(key, valueHere(in));
         }
     }
 
@@ -169,7 +158,9 @@ final class Edn {
     private static Value tagged(Cursor in) throws HistoryFormatException {
         in.next();
         if (in.peek() == '{') {
-            return inOneOrder(((Value.Seq) many(in, '}')).values());
+            Value set = inOneOrder(((Value.Seq) many(in, '}')).values());
+            in.markAsSet(set);
+            return set;
         }
         if (in.peek() == '#') {
             // A special number: ##NaN or ##Inf.

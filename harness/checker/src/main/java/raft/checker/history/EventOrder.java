@@ -64,14 +64,20 @@ final class EventOrder {
         }
         String open = openFunctions.remove(process);
         if (open == null) {
-            return "process "
-                    + process
-                    + " completes its "
-                    + event.f()
-                    + " but has invoked nothing";
+            return notInvoked(Long.toString(process), event.f());
         }
         return open.equals(event.f())
                 ? null
                 : "process " + process + " completes its " + event.f() + " but had invoked " + open;
+    }
+
+    /** Takes an invocation that is not in the file, and so has no place in its order. */
+    void implied(HistoryEvent invocation) {
+        openFunctions.put(invocation.process(), invocation.f());
+    }
+
+    static String notInvoked(String process, String f) {
+        return "process %s completes its %s but has invoked nothing; record every invocation, and check the history from its beginning"
+                .formatted(process, f);
     }
 }

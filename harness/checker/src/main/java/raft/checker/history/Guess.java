@@ -14,6 +14,9 @@ import java.util.List;
  * @param unclear a clause about the operations whose errors do not say whether they happened, or
  *     null if there are none
  * @param assumed sentences about other assumptions on which a violation may depend
+ * @param firstIndex the index of the file's first event, which shows whether the file is an excerpt
+ * @param transactions whether the file has transactions, even if they are read as plain operations
+ * @param anonymous whether a transaction names no process, and so counts as one of process 0
  */
 public record Guess(
         String model,
@@ -21,11 +24,22 @@ public record Guess(
         List<String> functions,
         @Nullable String doubt,
         @Nullable String unclear,
-        List<String> assumed) {
+        List<String> assumed,
+        long firstIndex,
+        boolean transactions,
+        boolean anonymous) {
     /** What any history with transactions of several steps suggests. */
     static final Guess OF_TRANSACTIONS =
             new Guess(
-                    "strict-serializable", null, List.of(TxnStep.FUNCTION), null, null, List.of());
+                    "strict-serializable",
+                    null,
+                    List.of(TxnStep.FUNCTION),
+                    null,
+                    null,
+                    List.of(),
+                    0,
+                    true,
+                    false);
 
     public Guess {
         functions = List.copyOf(functions);

@@ -42,6 +42,9 @@ public record HistoryEvent(
     /** Prefix of the error if a cas did not find the expected value. */
     public static final String COMPARE_FAILED = "compare-failed";
 
+    /** The error that marks an invocation as {@link #isImplied implied}. */
+    public static final String NOT_RECORDED = "not-recorded";
+
     /** Jepsen's four types. */
     public enum Type {
         INVOKE,
@@ -73,6 +76,14 @@ public record HistoryEvent(
     /** Returns whether this event ends a read that found no value. */
     public boolean isReadOfNil() {
         return type == Type.OK && f.equals("read") && value instanceof Value.Nil;
+    }
+
+    /**
+     * Returns whether this is the invocation of a transaction of which only the completion was
+     * recorded. The transaction may have begun at any time after the previous one of its process.
+     */
+    public boolean isImplied() {
+        return type == Type.INVOKE && NOT_RECORDED.equals(error);
     }
 
     /** Returns whether the time is a recorded one. A file without times gets 1 ms per event. */

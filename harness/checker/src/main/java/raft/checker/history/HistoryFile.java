@@ -99,6 +99,7 @@ public final class HistoryFile implements Closeable {
             sink.header(header(guess));
             var remarks = new Remarks();
             parse(watch, remarks, sink::event);
+            guess = remarks.added(Guess.OF_TRANSACTIONS);
             remarks.report(path.toString(), sink::warning);
             return;
         }
@@ -221,7 +222,7 @@ public final class HistoryFile implements Closeable {
                     new JepsenLog(path.toString(), remarks, jepsen).read(in);
                 } else {
                     boolean json = format == HistoryFormat.JEPSEN_JSON;
-                    new JepsenMaps(new Cursor(path.toString(), in), json, jepsen).read(remarks);
+                    new JepsenMaps(new Cursor(path.toString(), in), json, remarks, jepsen).read();
                 }
             }
         } catch (UncheckedIOException e) {

@@ -18,6 +18,8 @@ import java.util.function.Consumer;
  *   <li>A process with a name is a client if it invokes operations, unless it is the nemesis.
  *   <li>An operation whose value lists steps such as {@code [:append k v]} is a transaction,
  *       whatever its name.
+ *   <li>Transactions need no invocations; see {@link ImpliedInvocations}.
+ *   <li>Maelstrom records the whole answer to an echo. Only its field "echo" counts.
  *   <li>A drain becomes dequeues; see {@link Drains}.
  * </ul>
  */
@@ -41,7 +43,6 @@ final class JepsenEvents {
      * One operation as the file has it.
      *
      * @param value null if the file has no value
-     * @param unordered whether the value is a set
      * @param index null if the file has none
      * @param timeNanos null if the file has none
      */
@@ -51,7 +52,6 @@ final class JepsenEvents {
             String f,
             Value key,
             @Nullable Value value,
-            boolean unordered,
             @Nullable String error,
             @Nullable Long index,
             @Nullable Long timeNanos) {}
@@ -60,15 +60,18 @@ final class JepsenEvents {
     private final Remarks remarks;
     private final Drains drains;
     private final EventOrder order = new EventOrder();
+    private final UnorderedValues unordered = new UnorderedValues();
     private final Clock clock = new Clock();
     private final Map<Long, Value> openValues = new HashMap<>();
     private final Map<Value, Long> named = new HashMap<>();
+    private final ImpliedInvocations invocations;
     private long eventCount;
 
     JepsenEvents(Reading reading, Remarks remarks, Consumer<HistoryEvent> events) {
         this.reading = reading;
         this.remarks = remarks;
         drains = new Drains(remarks, events);
+        invocations = new ImpliedInvocations(reading, remarks);
     }
 
     /** Returns the type of this name, or null if there is none. */
@@ -97,9 +100,18 @@ final class JepsenEvents {
                 process instanceof Value.Int(long number) ? (Long) number : named.get(process));
     }
 
+    /** Takes a time of an unknown unit. It can only show that the file is out of order. */
+    void stamp(Cursor in, int at, long ticks) {
+        clock.watch(in, at, ticks);
+    }
+
     /** Takes the next operation of the file and returns it as an event. */
     HistoryEvent add(Cursor in, int at, Raw raw) throws HistoryFormatException {
-        long process = process(in, at, raw);
+        boolean implied = invocations.isMissing(in, at, raw);
+        long process = process(in, at, raw, implied);
+        if (implied) {
+            openValues.put(process, Objects.requireNonNull(raw.value()));
+        }
         Value value = raw.value() == null ? Value.NIL : raw.value();
         boolean client = process != HistoryEvent.NEMESIS;
         boolean message = client && raw.type() == Type.INFO && !openValues.containsKey(process);
@@ -110,13 +122,17 @@ final class JepsenEvents {
             asked = openValues.remove(process);
             value = completed(in, at, raw, asked);
         }
+        long index = raw.index() == null ? eventCount : raw.index();
+        if (eventCount == 0) {
+            remarks.beginsAt(index);
+        }
         var event =
                 new HistoryEvent(
-                        raw.index() == null ? eventCount : raw.index(),
-                        clock.time(in, at, client, raw.timeNanos()),
+                        index,
+                        clock.time(in, at, client, raw.timeNanos(), index),
                         process,
                         client ? raw.type() : Type.INFO,
-                        client && !reading.ownModel() && hasSteps(raw, asked)
+                        client && !reading.ownModel() && isTransaction(raw, asked)
                                 ? TxnStep.FUNCTION
                                 : raw.f(),
                         raw.key(),
@@ -130,9 +146,20 @@ final class JepsenEvents {
             remarks.count(MESSAGES, in, at);
             return event;
         }
+        if (client && event.f().equals(TxnStep.FUNCTION)) {
+            remarks.sawTransaction();
+        }
+        if (implied) {
+            HistoryEvent invocation = ImpliedInvocations.of(event);
+            order.implied(invocation);
+            drains.other(invocation);
+        }
         order.checked(in, at, event);
+        if (client && !reading.ownModel()) {
+            unordered.see(in, at, event);
+        }
         if (client && raw.f().equals("drain") && !reading.ownModel()) {
-            drains.drain(in, at, event, raw.unordered());
+            drains.drain(in, at, event);
         } else {
             drains.other(event);
         }
@@ -145,12 +172,13 @@ final class JepsenEvents {
         drains.end();
     }
 
-    private long process(Cursor in, int at, Raw raw) throws HistoryFormatException {
+    private long process(Cursor in, int at, Raw raw, boolean implied)
+            throws HistoryFormatException {
         Value process = raw.process();
         if (process instanceof Value.Int(long number) && number >= 0) {
             return number;
         }
-        if (isNemesis(process) || (raw.type() == Type.INFO && asked(process) == null)) {
+        if (isNemesis(process) || (raw.type() == Type.INFO && !implied && asked(process) == null)) {
             return HistoryEvent.NEMESIS;
         }
         if (!(process instanceof Value.Text(String name)) || name.isEmpty()) {
@@ -186,6 +214,9 @@ final class JepsenEvents {
         if (given == null || (raw.type() != Type.OK && asked != null)) {
             return Objects.requireNonNullElse(asked, Value.NIL);
         }
+        if (raw.f().equals("echo") && !reading.ownModel() && !given.equals(asked)) {
+            return Objects.requireNonNullElse(Edn.lookup(Json.elements(given), "echo"), given);
+        }
         if (asked == null
                 || reading.ownModel()
                 || given instanceof Value.Nil
@@ -219,10 +250,11 @@ final class JepsenEvents {
     }
 
     /** Some tests name a transaction "read" or "write", after what its steps do. */
-    private static boolean hasSteps(Raw raw, @Nullable Value asked) {
-        if (raw.f().equals(TxnStep.FUNCTION)
-                || !isTransaction(asked)
-                || !(raw.key() instanceof Value.Nil)) {
+    static boolean isTransaction(Raw raw, @Nullable Value asked) {
+        if (raw.f().equals(TxnStep.FUNCTION)) {
+            return true;
+        }
+        if (!isTransaction(asked) || !(raw.key() instanceof Value.Nil)) {
             return false;
         }
         return Json.elements(asked).stream()
@@ -246,28 +278,32 @@ final class JepsenEvents {
      * times can go back a little; the order of the file is right anyway. But a file that lists one
      * client after the other is in no useful order.
      */
-    private final class Clock {
+    private static final class Clock {
         private long latestNanos;
         private long firstNanos = Long.MAX_VALUE;
         private long lastNanos = Long.MIN_VALUE;
         private long furthestBack;
         private @Nullable HistoryFormatException jump;
 
-        long time(Cursor in, int at, boolean client, @Nullable Long given) {
+        long time(Cursor in, int at, boolean client, @Nullable Long given, long index) {
             if (given != null && client) {
-                if (given < lastNanos && lastNanos - given > furthestBack) {
-                    furthestBack = lastNanos - given;
-                    jump =
-                            in.errorAt(
-                                    at,
-                                    "the time jumps back from %d to %d; sort the events by time"
-                                            .formatted(lastNanos, given));
-                }
-                firstNanos = Math.min(firstNanos, given);
-                lastNanos = Math.max(lastNanos, given);
+                watch(in, at, given);
             }
-            latestNanos = Math.max(latestNanos, given == null ? eventCount * 1_000_000L : given);
+            latestNanos = Math.max(latestNanos, given == null ? index * 1_000_000L : given);
             return latestNanos;
+        }
+
+        void watch(Cursor in, int at, long given) {
+            if (given < lastNanos && lastNanos - given > furthestBack) {
+                furthestBack = lastNanos - given;
+                jump =
+                        in.errorAt(
+                                at,
+                                "the time jumps back from %d to %d; sort the events by time"
+                                        .formatted(lastNanos, given));
+            }
+            firstNanos = Math.min(firstNanos, given);
+            lastNanos = Math.max(lastNanos, given);
         }
 
         void end() throws HistoryFormatException {

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 /**
  * Reads and writes Jepsen's log lines. An operation is {@code 0 :invoke :write 3}, with an optional
  * error text at the end. It is alone in its line (history.txt), or follows the name of Jepsen's
- * logger (jepsen.log and the console). Other lines are skipped and counted.
+ * logger (jepsen.log and the console). A time may come before the process. Other lines are skipped
+ * and counted.
  *
  * <p>The analysis at the end of a log lists operations again, without the logger's name. So in a
  * log that has the name, such lines count only if they directly follow an operation, or if another
@@ -27,11 +28,22 @@ final class JepsenLog {
     /** An operation must begin this early in its line. That bounds the time for matching. */
     private static final int HEAD_CHARS = 500;
 
-    /** Matches the logger's name, or the start of the line, and the three words after it. */
+    /**
+     * A time before the process: a number or a time of day in brackets, or a time of day with an
+     * optional date.
+     */
+    private static final String STAMP =
+            "\\[\\s*+(?:(?<ticks>\\d{1,18}+)|\\d[\\d\\s:.,/TZ+-]*+)\\s*+(?:[nuµm]?s\\s*+)?]\\s*+"
+                    + "|(?:\\d{4}-\\d\\d-\\d\\d[T ])?\\d\\d:\\d\\d:\\d\\d\\S*+\\s++";
+
+    /**
+     * Matches the logger's name or the start of the line, a time, and the three words after them.
+     */
     private static final Pattern HEAD =
             Pattern.compile(
-                    "(?:^\\s*+|(jepsen\\.[\\w.-]*+)(?::| -)?\\s++)(\\S++)\\s++"
-                            + ":(invoke|ok|fail|info)\\s++:?(\\S++)\\s*+");
+                    "(?:^\\s*+|(?<logger>jepsen\\.[\\w.-]*+)(?::| -)?\\s++)(?:"
+                            + STAMP
+                            + ")?(?<process>\\S++)\\s++:(?<type>invoke|ok|fail|info)\\s++:?(?<f>\\S++)\\s*+");
 
     /** Matches a line that was meant as an operation. It is an error unless HEAD matches too. */
     private static final Pattern MEANT =
@@ -87,12 +99,7 @@ final class JepsenLog {
         for (String text = in.line(); text != null; text = in.line()) {
             number++;
             if (!text.isBlank()) {
-                line(
-                        new Line(
-                                number,
-                                text.indexOf('\u001b') < 0
-                                        ? text
-                                        : COLOUR.matcher(text).replaceAll("")));
+                line(new Line(number, plain(text)));
             }
         }
         if (!doubtful.isEmpty()) {
@@ -111,12 +118,25 @@ final class JepsenLog {
         events.end();
     }
 
+    /**
+     * Removes the colours of a console, and the no-break spaces of a web page before the first
+     * string.
+     */
+    private static String plain(String line) {
+        String text = line.indexOf('\u001b') < 0 ? line : COLOUR.matcher(line).replaceAll("");
+        if (text.indexOf('\u00a0') < 0) {
+            return text;
+        }
+        int string = text.contains("\"") ? text.indexOf('"') : text.length();
+        return text.substring(0, string).replace('\u00a0', ' ') + text.substring(string);
+    }
+
     private void line(Line line) throws HistoryFormatException {
         Matcher head = head(HEAD, line.text());
         if (!head.find()) {
             other(line);
-        } else if (head.group(1) != null) {
-            if (ended && !head.group(2).startsWith(":nemesis")) {
+        } else if (head.group("logger") != null) {
+            if (ended && !head.group("process").startsWith(":nemesis")) {
                 throw error(line, "a second test begins here; put each test into its own file");
             }
             for (Line earlier : doubtful) {
@@ -143,7 +163,8 @@ final class JepsenLog {
             throw error(
                     line,
                     "an operation was expected: process, :invoke|:ok|:fail|:info, function, value;"
-                            + " only the name of Jepsen's logger may come before the process");
+                            + " only the name of Jepsen's logger and a time may come before the"
+                            + " process");
         }
         ended |= events.eventCount() > 0 && head(END, line.text()).find();
         interrupted = true;
@@ -160,9 +181,9 @@ final class JepsenLog {
         String text = hint.find() ? line.text().substring(0, hint.start()) : line.text();
         var in = new Cursor(file, text, line.number());
         in.requireUtf8();
-        in.moveTo(head.start(2));
+        in.moveTo(head.start("process"));
         Value process = Edn.value(in);
-        Type type = Type.valueOf(head.group(3).toUpperCase(Locale.ROOT));
+        Type type = Type.valueOf(head.group("type").toUpperCase(Locale.ROOT));
         boolean hasResult =
                 !JepsenEvents.isNemesis(process) && (type == Type.INVOKE || type == Type.OK);
         int from = head.end();
@@ -179,16 +200,18 @@ final class JepsenLog {
         if (type == Type.INVOKE && hasResult && !rest.isEmpty()) {
             throw in.error("text follows the value; write a key and a value as [key value]");
         }
+        if (head.group("ticks") != null && !JepsenEvents.isNemesis(process)) {
+            events.stamp(in, head.start("ticks"), Long.parseLong(head.group("ticks")));
+        }
         events.add(
                 in,
-                head.start(2),
+                head.start("process"),
                 new JepsenEvents.Raw(
                         type,
                         process,
-                        head.group(4),
+                        head.group("f"),
                         Value.NIL,
                         isError ? null : value,
-                        text.startsWith("#{", from),
                         rest.isEmpty() ? null : rest.substring(rest.startsWith(":") ? 1 : 0),
                         null,
                         null));
@@ -211,6 +234,9 @@ final class JepsenLog {
         var out = new StringBuilder();
         boolean pairs = KeyPairs.canBeMade(history.events());
         for (HistoryEvent event : history.events()) {
+            if (event.isImplied()) {
+                continue; // A line cannot mark an invocation, so the reader must add it again.
+            }
             boolean nemesis = event.process() == HistoryEvent.NEMESIS;
             out.append("INFO  jepsen.util - ")
                     .append(nemesis ? ":nemesis" : Long.toString(event.process()))

@@ -13,6 +13,7 @@ import java.util.Locale;
 final class JepsenMaps {
     private final Cursor in;
     private final boolean json;
+    private final Remarks remarks;
     private final JepsenEvents events;
     private final UnknownFields unknownFields = new UnknownFields(this::quoted);
 
@@ -26,19 +27,16 @@ final class JepsenMaps {
         private @Nullable Long time;
         private Value key = Value.NIL;
         private Value error = Value.NIL;
-        private boolean unordered;
         private final List<String> unknown = new ArrayList<>(0);
 
-        void set(String name, Value given, boolean isSet) {
+        void set(String name, Value given) {
             switch (name) {
                 case "type" -> type = given;
                 case "process" -> process = given;
                 case "f" -> f = given;
-                case "value" -> {
-                    value = given;
-                    unordered = isSet;
-                }
-                case "index" -> index = number(given);
+                case "value" -> value = given;
+                // Jepsen writes -1 for an operation without an index.
+                case "index" -> index = given.equals(Value.of(-1)) ? null : number(given);
                 case "time" -> time = number(given);
                 case "key" -> key = given;
                 case "error" -> error = given;
@@ -54,13 +52,14 @@ final class JepsenMaps {
         }
     }
 
-    JepsenMaps(Cursor in, boolean json, JepsenEvents events) {
+    JepsenMaps(Cursor in, boolean json, Remarks remarks, JepsenEvents events) {
+        this.remarks = remarks;
         this.in = in;
         this.json = json;
         this.events = events;
     }
 
-    void read(Remarks remarks) throws HistoryFormatException {
+    void read() throws HistoryFormatException {
         if (json) {
             Json.eachObject(in, this::object);
         } else {
@@ -112,7 +111,7 @@ final class JepsenMaps {
             throw in.error("expected a map with an operation, not " + in.here());
         }
         var fields = new Fields();
-        Edn.entries(in, (name, value, isSet) -> fields.set(Value.plain(name), value, isSet));
+        Edn.entries(in, (name, value) -> fields.set(Value.plain(name), value));
         add(at, fields);
     }
 
@@ -120,7 +119,7 @@ final class JepsenMaps {
         int at = in.position();
         var fields = new Fields();
         for (boolean more = Json.open(in); more; more = Json.more(in, '}')) {
-            fields.set(Json.name(in), Json.value(in), false);
+            fields.set(Json.name(in), Json.value(in));
         }
         add(at, fields);
     }
@@ -140,6 +139,7 @@ final class JepsenMaps {
                 && JepsenEvents.isTransaction(fields.value)
                 && fields.unknown.isEmpty()) {
             fields.process = Value.of(0);
+            remarks.sawNoProcess();
         }
         if (fields.process == null) {
             throw in.errorAt(at, "this operation has no " + quoted("process"));
@@ -151,7 +151,6 @@ final class JepsenMaps {
                         f,
                         fields.key,
                         fields.value,
-                        fields.unordered,
                         fields.error instanceof Value.Nil ? null : Value.plain(fields.error),
                         fields.index,
                         fields.time);

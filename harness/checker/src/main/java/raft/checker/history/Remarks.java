@@ -36,6 +36,9 @@ final class Remarks {
     private @Nullable String doubt;
     private @Nullable String firstUnclear;
     private long unclearCount;
+    private long firstIndex;
+    private boolean transactions;
+    private boolean anonymous;
 
     void count(Kind kind, long line, long times) {
         tallies.computeIfAbsent(kind, first -> new Tally(line)).count += times;
@@ -62,6 +65,18 @@ final class Remarks {
 
     void doubt(String clause) {
         doubt = clause;
+    }
+
+    void beginsAt(long index) {
+        firstIndex = index;
+    }
+
+    void sawTransaction() {
+        transactions = true;
+    }
+
+    void sawNoProcess() {
+        anonymous = true;
     }
 
     /** Counts an operation whose outcome is unclear because of {@code field}. */
@@ -99,7 +114,10 @@ final class Remarks {
                                 + (unclearCount == 1 ? "" : "first: ")
                                 + firstUnclear
                                 + ")",
-                List.copyOf(assumed));
+                List.copyOf(assumed),
+                firstIndex,
+                transactions,
+                anonymous);
     }
 
     static String counted(long count, String noun) {

@@ -113,7 +113,15 @@ final class Shapes {
                     default -> null;
                 };
         return new Guess(
-                model, rival, functions.stream().sorted().toList(), doubt(model), null, List.of());
+                model,
+                rival,
+                functions.stream().sorted().toList(),
+                doubt(model),
+                null,
+                List.of(),
+                0,
+                false,
+                false);
     }
 
     private String model() {
@@ -132,6 +140,9 @@ final class Shapes {
         }
         if (any("acquire", "release")) {
             return "lock";
+        }
+        if (any("echo")) {
+            return "echo";
         }
         if (any("increment")) {
             return "counter";

@@ -16,7 +16,8 @@ final class SingleSteps {
     static HistoryEvent plain(HistoryEvent event) {
         List<Value> steps = isTransaction(event) ? Json.elements(event.value()) : List.of();
         String f = steps.size() == 1 ? TxnStep.function(steps.getFirst()) : "";
-        if (f.isEmpty()) {
+        // Only the check of transactions can do without the time of an invocation.
+        if (f.isEmpty() || event.isImplied()) {
             return event;
         }
         List<Value> parts = Json.elements(steps.getFirst());

@@ -32,6 +32,9 @@ public final class TransactionChecker {
     private final Transactions txns;
     private final Map<Long, Open> open = new LinkedHashMap<>();
 
+    /** Whether a transaction succeeded whose invocation was not recorded. */
+    private boolean lacksRealTime;
+
     public TransactionChecker(Isolation level, Limits limits) {
         this.level = level;
         this.limits = limits;
@@ -70,7 +73,8 @@ public final class TransactionChecker {
     }
 
     private void begin(HistoryEvent event) {
-        if (open.put(event.process(), new Open(event, steps(event), txns.count())) != null) {
+        int endedBefore = event.isImplied() ? 0 : txns.count();
+        if (open.put(event.process(), new Open(event, steps(event), endedBefore)) != null) {
             throw new IllegalArgumentException(
                     "process "
                             + event.process()
@@ -84,6 +88,7 @@ public final class TransactionChecker {
             throw new IllegalArgumentException(
                     "process " + event.process() + " ends an operation that it did not invoke");
         }
+        lacksRealTime |= begun.invocation.isImplied() && event.type() == HistoryEvent.Type.OK;
         List<TxnStep> steps = begun.steps;
         boolean plainAppend =
                 event.f().equals("append")
@@ -121,7 +126,8 @@ public final class TransactionChecker {
     /**
      * Ends the history and checks it. A transaction without a completion may have committed.
      *
-     * @throws IllegalArgumentException as {@link #add} does
+     * @throws IllegalArgumentException as {@link #add} does, or if only invocations that were not
+     *     recorded could decide
      */
     public Result finish(boolean withOrder) {
         for (Open begun : open.values()) {
@@ -155,6 +161,11 @@ public final class TransactionChecker {
             return new Result(
                     new Sentences(txns, versions).cycle(Proof.of(txns, versions, cycle, assumes)),
                     List.of());
+        }
+        if (lacksRealTime && level.order() == Isolation.Order.REAL_TIME) {
+            throw new IllegalArgumentException(
+                    "the history has no invocations, so it cannot show the real-time order that %s demands; record them, or add --model %s"
+                            .formatted(level.label(), level.base().label()));
         }
         if (!withOrder || !level.isAtLeast(Isolation.SERIALIZABLE)) {
             return new Result(null, List.of());

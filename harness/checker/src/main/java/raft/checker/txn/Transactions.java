@@ -41,6 +41,7 @@ final class Transactions {
             int firstStep,
             int endedBefore,
             int previousOfProcess,
+            boolean implied,
             long process,
             long beginIndex,
             long beginNanos,
@@ -94,6 +95,7 @@ final class Transactions {
                         stepCount(),
                         endedBefore,
                         lastOfProcess.lookup(begin.process()),
+                        begin.isImplied(),
                         begin.process(),
                         begin.index(),
                         begin.timeNanos(),
@@ -290,7 +292,7 @@ final class Transactions {
                         Value.NIL,
                         steps(txn, false),
                         frame.node,
-                        null,
+                        frame.implied ? HistoryEvent.NOT_RECORDED : null,
                         0,
                         0);
         HistoryEvent end =
