@@ -137,8 +137,10 @@ final class CheckCommandTest {
         Files.writeString(run.resolve("history.jsonl"), STALE);
         Files.writeString(run.resolve("nodes.log"), "no history");
         Files.writeString(
-                store.resolve("a.edn"), "{:process 0, :type :invoke, :f :write, :value 3}");
-        Files.writeString(store.resolve("c.log"), "INFO jepsen.util - 0 :invoke :write 3\n");
+                store.resolve("a.edn"),
+                "{:process 0, :type :invoke, :f :write, :value 3} {:process 0, :type :ok, :f"
+                        + " :write}");
+        Files.writeString(store.resolve("c.log"), "0 :invoke :write 3\n0 :ok :write 3\n");
         Files.writeString(store.resolve("README.md"), "no history");
         Path empty = Files.createDirectories(folder.resolve("empty"));
 

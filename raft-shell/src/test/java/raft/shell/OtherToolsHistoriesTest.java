@@ -22,6 +22,7 @@ import java.util.List;
 final class OtherToolsHistoriesTest {
     private static final int VALID = 0;
     private static final int VIOLATION = 1;
+    private static final int NO_EVIDENCE = 2;
     private static final int REFUSED = 254;
 
     private static final String HEADER = "{\"schema\":1,\"model\":\"cas-register\"}\n";
@@ -524,5 +525,206 @@ final class OtherToolsHistoriesTest {
         assertThat(check(VIOLATION, history))
                 .contains("\\u001b[2J\\u009b")
                 .doesNotContain("\u001b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "0 write 1 -> fail; 1 read nil -> info",
+                "0 cas [1 2] -> fail :error :cas-mismatch",
+                "0 add 1 -> info",
+                "0 enqueue 1 -> fail; 1 drain nil -> fail",
+                "0 acquire nil -> fail",
+                "0 echo 1 -> info",
+                "0 txn [[:append 1 1]] -> fail",
+                "0 txn [[:append 1 1] [:r 2 nil]] -> fail; 1 txn [[:r 1 nil] [:r 2 nil]] -> info"
+            })
+    void historyWithoutASuccessIsNotEnoughEvidence(String operations) throws IOException {
+        assertThat(check(NO_EVIDENCE, edn(operations)))
+                .contains(": not enough evidence (", "no operation succeeded");
+        assertThat(check(NO_EVIDENCE, edn(operations), "-o", "json", "--show-order"))
+                .contains("\"verdict\":\"insufficient-evidence\"", "\"reason\":\"no operation");
+    }
+
+    @Test
+    void everyCommandSaysThatNoOperationSucceeded() throws IOException {
+        Path failed = file(edn("0 write 1 -> fail"));
+
+        assertThat(check(NO_EVIDENCE, edn("0 write 1"), failed.toString()))
+                .contains("2 histories: 1 valid, 1 not enough evidence");
+        for (Ended ended :
+                List.of(
+                        run("why", failed),
+                        run("history", "import", failed, "--store", folder),
+                        run("why", "latest", "--store", folder))) {
+            assertThat(ended.status()).as(ended.err()).isEqualTo(NO_EVIDENCE);
+            assertThat(ended.out()).contains("no operation succeeded");
+        }
+    }
+
+    @Test
+    void readsWithUnclearErrorsAreNoSuccesses() throws IOException {
+        String history = porcupine("{'op':'get','key':'x'} => {'ok':false}");
+
+        check(NO_EVIDENCE, history);
+        check(VALID, history, "--assume", "errors-not-found");
+    }
+
+    @Test
+    void historyInWhichOnlyReadsSucceededGetsAWarning() throws IOException {
+        assertThat(check(VALID, edn("0 write 1 -> fail; 1 read nil")))
+                .contains("only reads succeeded");
+        assertThat(check(VALID, edn("0 write 1; 1 read nil -> 1"))).doesNotContain("only reads");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "0 append 9; 0 append 2; 1 read nil -> #{9 2}",
+                "0 append [:k 9]; 0 append [:k 2]; 1 read [:k nil] -> [:k #{9 2}]",
+                "0 txn [[:append 1 2]]; 0 txn [[:append 1 9]]; 1 txn [[:r 1 nil]] -> [[:r 1 #{9"
+                        + " 2}]]",
+                "0 txn [[:append 1 9] [:append 1 2]]; 1 txn [[:r 1 nil]] -> [[:r 1 #{9 2}]]",
+                "0 txn #{[:r 1 nil] [:append 1 2]}",
+                "0 write 9; 0 cas #{9 2}"
+            })
+    void setIsNotSortedIntoAList(String operations) throws IOException {
+        assertThat(check(REFUSED, edn(operations))).contains("a set, which has no order");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "0 add 9; 0 add 2; 1 read nil -> #{2 9}",
+                "0 txn [[:w 1 #{9 2}]]; 1 txn [[:r 1 nil]] -> [[:r 1 #{2 9}]]",
+                "0 append #{9 2}; 1 read nil -> [#{2 9}]",
+                "1 read nil -> #{}; 0 append 9; 1 read nil -> #{9}"
+            })
+    void setIsAcceptedIfItsOrderCannotMatter(String operations) throws IOException {
+        check(VALID, edn(operations));
+    }
+
+    @Test
+    void echoOfMaelstromIsTheFieldOfItsAnswer() throws IOException {
+        check(VALID, edn("0 echo 5 -> {:type \"echo_ok\" :echo 5}; 0 echo 6; 0 echo {:echo 7}"));
+        check(VIOLATION, edn("0 echo 5 -> {:type \"echo_ok\"}"));
+        assertThat(
+                        check(
+                                VIOLATION,
+                                edn("0 echo 5 -> {:type \"echo_ok\" :echo 6}"),
+                                "--model",
+                                "echo"))
+                .contains("Wrong echo: process 0 sent 5, but got 6 back")
+                .doesNotContain("state");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "0 add 3; 1 read nil -> 0; 1 read nil -> 3 | Stale read",
+                "0 add -3; 1 read nil -> 0; 1 read nil -> -3 | Stale read",
+                "0 add 3; 1 read nil -> 0; 0 add 3; 1 read nil -> 3 | Missing update",
+                "0 add 3; 1 read nil -> 0; 1 read nil -> 0 | Lost update",
+                "0 add 3; 1 read nil -> #{}; 1 read nil -> #{3} | Stale read",
+                "0 enqueue 3; 1 dequeue nil; 1 dequeue nil -> 3 | Missed element",
+                "0 enqueue 3; 1 dequeue nil | Lost element"
+            })
+    void changeIsCalledLostOnlyIfNoLaterAnswerHasIt(String operations, String name)
+            throws IOException {
+        assertThat(check(VIOLATION, edn(operations)))
+                .contains(name + ":", "assumed to be linearizable")
+                .containsPattern("Jepsen demands? less");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, false", "900, true"})
+    void violationInAnExcerptSaysThatTheBeginningIsMissing(int first, boolean excerpt)
+            throws IOException {
+        for (String operations :
+                List.of(
+                        "0 txn [[:append 5 2] [:r 5 nil]] -> [[:append 5 2] [:r 5 [1 2]]]",
+                        "0 dequeue nil -> 1")) {
+            String history =
+                    edn(operations)
+                            .replace(":invoke", ":invoke :index " + first)
+                            .replace(":ok", ":ok :index 907");
+
+            String said = check(VIOLATION, history);
+
+            assertThat(said.contains("middle of a run")).as(said).isEqualTo(excerpt);
+            assertThat(said).doesNotContain("promises less");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "0 txn [[:append 1 1]]; 1 txn [[:r 1 nil]] | serializable, snapshot-isolation or"
+                        + " read-committed",
+                "0 txn [[:append 1 1] [:append 2 1]]; 1 txn [[:r 1 nil] [:r 2 nil]] -> [[:r 1 [1]]"
+                        + " [:r 2 []]] | read-committed",
+                "0 txn [[:append 1 1] [:append 2 1]] -> fail; 1 txn [[:r 1 nil]] -> [[:r 1 [1]]] |",
+                "0 txn [[:append 1 1]] -> fail; 1 txn [[:r 1 nil]] -> [[:r 1 [1]]] |",
+                "0 txn [[:append 1 1]]; 0 txn [[:append 1 1]]; 1 txn [[:r 1 nil]] |",
+                // A lost update is reported, but the third transaction breaks every level.
+                "0 txn [[:r 1 nil] [:append 1 1]]; 1 txn [[:r 1 nil] [:append 1 2] [:append 2 1]"
+                    + " [:r 3 nil]] -> [[:r 1 nil] [:append 1 2] [:append 2 1] [:r 3 [1]]]; 2 txn"
+                    + " [[:append 3 1] [:r 2 nil]] -> [[:append 3 1] [:r 2 [1]]] |"
+            })
+    void onlyLevelsThatAcceptTheHistoryAreSuggested(String operations, String levels)
+            throws IOException {
+        for (String[] options : new String[][] {{}, {"--model", "list-append"}}) {
+            String said = check(VIOLATION, edn(operations), options);
+            if (levels == null) {
+                assertThat(said).doesNotContain("--model");
+            } else {
+                assertThat(said)
+                        .contains(
+                                "assumed to be strictly serializable",
+                                "add --model " + levels + ".");
+                check(VALID, edn(operations), "--model", levels.split(",", -1)[0]);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2025-02-03 09:00:00,100{GMT}\tINFO\t[jepsen worker 1] jepsen.util: [ 100%d ] ",
+                "INFO jepsen.util - [%d.25s] ",
+                "[%d] ",
+                "[2025-02-03 09:00:0%d,100] ",
+                "2025-02-03T09:00:0%d.123Z ",
+                "09:00:0%d\t",
+                "INFO\u00a0jepsen.util\u00a0-\u00a0"
+            })
+    void timeMayComeBeforeTheProcessInALog(String head) throws IOException {
+        String log =
+                head.formatted(1)
+                        + "1 :invoke :write 6\n"
+                        + head.formatted(2)
+                        + "1 :ok :write 6\n"
+                        + head.formatted(3)
+                        + ":nemesis :info :start nil\n"
+                        + head.formatted(4)
+                        + "2 :invoke :read nil\n"
+                        + head.formatted(5)
+                        + "2 :ok :read ";
+
+        assertThat(check(VALID, log + 6)).contains("2 operations").doesNotContain("skipped");
+        check(VIOLATION, log + 7);
+    }
+
+    @Test
+    void logThatListsOneClientAfterTheOtherIsRefused() throws IOException {
+        String log =
+                "[30] 1 :invoke :write 6\n"
+                        + "[40] 1 :ok :write 6\n"
+                        + "[10] 2 :invoke :read nil\n"
+                        + "[20] 2 :ok :read nil";
+
+        assertThat(check(REFUSED, log)).contains("the time jumps back from 40 to 10");
     }
 }

@@ -104,9 +104,7 @@ final class TransactionsTest {
     @ParameterizedTest
     @EnumSource(names = {"JEPSEN_JSON", "JSON_LINES", "JEPSEN_LOG"})
     void otherFormatsGetTheSameVerdict(HistoryFormat format) throws IOException {
-        Path copy = folder.resolve("copy");
-        HistoryFormat.write(
-                copy, format, HistoryFormat.read(file("skew.edn", WRITE_SKEW), warning -> {}));
+        Path copy = copy(format, "skew", WRITE_SKEW);
 
         assertThat(check(1, copy.toString())).contains("Write skew (G2-item)");
     }
@@ -126,6 +124,75 @@ final class TransactionsTest {
                                 file("late.edn", text + WRITE_SKEW.replaceAll(", :time \\d+", ""))
                                         .toString()))
                 .contains("502 operations", "Write skew");
+    }
+
+    @Test
+    void clientThatMissesItsOwnAppendBreaksTheSessionLevels() throws IOException {
+        String history =
+                """
+                {:process 0, :type :invoke, :value [[:append 1 5]]}
+                {:process 0, :type :ok, :value [[:append 1 5]]}
+                {:process 7, :type :invoke, :value [[:r 1 nil]]}
+                {:process 7, :type :ok, :value [[:r 1 nil]]}
+                """;
+        Path other = file("other.edn", history);
+        Path same = file("same.edn", history.replace("7", "0"));
+        Path unnamed = file("unnamed.edn", history.replaceAll(":process .,", ""));
+
+        for (String level : new String[] {"serializable", "snapshot-isolation"}) {
+            String option = "--consistency-models " + level + ",strong-session-" + level + " ";
+            check(0, option + other);
+            assertThat(check(1, option + same))
+                    .contains("G-single-process", "process 0 ran T1 and then T3")
+                    .doesNotContain("assumed");
+            assertThat(check(1, option + unnamed)).contains("without a process are assumed");
+        }
+        check(1, "--model strong-snapshot-isolation " + other);
+        assertThat(
+                        check(
+                                254,
+                                "--consistency-models serializable,strong-snapshot-isolation "
+                                        + other))
+                .contains("check one at a time");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EDN", "JEPSEN_JSON", "JSON_LINES", "JEPSEN_LOG"})
+    void completionsAloneShowEveryAnomalyButThoseOfRealTime(HistoryFormat format)
+            throws IOException {
+        Path skew = copy(format, "skew", WRITE_SKEW.replaceAll(".*:invoke.*\n", ""));
+        Path old =
+                copy(
+                        format,
+                        "old",
+                        """
+                        {:index 0, :process :a, :type :info, :value [[:append 1 4]]}
+                        {:index 1, :process :b, :type :ok, :value [[:append 1 5]]}
+                        {:index 5, :process :b, :type :fail, :value [[:append 1 6]]}
+                        {:index 6, :process :b, :type :ok, :value [[:r 1 [4]]]}
+                        """);
+
+        assertThat(check(1, skew.toString())).contains("Write skew (G2-item)", "(not recorded)");
+        check(0, "--model snapshot-isolation " + skew);
+        assertThat(check(0, "--model serializable " + old)).contains("4 operations");
+        check(1, "--model strong-session-serializable " + old);
+        assertThat(check(254, old.toString()))
+                .contains("has no invocations", "add --model serializable");
+    }
+
+    private Path copy(HistoryFormat format, String name, String edn) throws IOException {
+        Path file = file(name, edn);
+        HistoryFormat.write(file, format, HistoryFormat.read(file, warning -> {}));
+        return file;
+    }
+
+    @Test
+    void completionBeforeItsInvocationIsRefused() throws IOException {
+        Path file =
+                file("cut.edn", "{:type :ok, :value [[:append :z 1]], :process 5}\n" + WRITE_SKEW);
+
+        assertThat(check(254, "--model serializable " + file))
+                .contains("cut.edn:1:1: process 5 completes its txn but has invoked nothing");
     }
 
     @Test

@@ -50,6 +50,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * {@code ./raft check}: checks recorded histories.
@@ -72,6 +73,12 @@ import java.util.stream.Collectors;
             "  ./raft check --model my.pkg.MyModel --model-path my-models.jar history.jsonl"
         })
 public final class CheckCommand implements Callable<Integer>, InSession {
+    private static final String NOT_READABLE = "not readable";
+    private static final String CHECKER_ERROR = "with a checker error";
+
+    /** For each word of the summary: how many histories ended that way. */
+    private final Map<String, Integer> counts = new HashMap<>();
+
     private @Nullable Session session;
 
     @Spec
@@ -188,15 +195,13 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         Meaning meaning = meaningOptions.meaning(model);
         PrintWriter out = spec.commandLine().getOut();
         int status = ExitStatus.VALID;
-        Map<Integer, Integer> counts = new HashMap<>();
+        counts.clear();
         for (Path one : histories) {
-            int its = checkOne(one, meaning, budget, out);
-            counts.merge(its, 1, Integer::sum);
-            status = ExitStatus.worse(status, its);
+            status = ExitStatus.worse(status, checkOne(one, meaning, budget, out));
             out.flush();
         }
-        if (counts.values().stream().mapToInt(n -> n).sum() > 1 && output == OutputForm.TEXT) {
-            out.println(summary(counts));
+        if (histories.size() > 1 && output == OutputForm.TEXT) {
+            out.println(summary());
             out.flush();
         }
         return status;
@@ -235,19 +240,23 @@ public final class CheckCommand implements Callable<Integer>, InSession {
     }
 
     /** Returns a line such as "12 histories: 10 valid, 1 violation, 1 not readable". */
-    private String summary(Map<Integer, Integer> counts) {
-        Map<String, Integer> named = new LinkedHashMap<>();
-        named.put(Outcome.VALID.label(), counts.get(ExitStatus.VALID));
-        named.put(Outcome.VIOLATION.label(), counts.get(ExitStatus.VIOLATION));
-        named.put(Outcome.UNKNOWN.label(), counts.get(ExitStatus.UNKNOWN));
-        named.put("not readable", counts.get(ExitStatus.USAGE));
-        named.put("with a checker error", counts.get(ExitStatus.FAILURE));
+    private String summary() {
         return counts.values().stream().mapToInt(n -> n).sum()
                 + " histories: "
-                + named.entrySet().stream()
-                        .filter(entry -> entry.getValue() != null)
-                        .map(entry -> entry.getValue() + " " + entry.getKey())
+                + Stream.of(
+                                label(Outcome.VALID),
+                                label(Outcome.VIOLATION),
+                                label(Outcome.INSUFFICIENT_EVIDENCE),
+                                label(Outcome.UNKNOWN),
+                                NOT_READABLE,
+                                CHECKER_ERROR)
+                        .filter(counts::containsKey)
+                        .map(label -> counts.get(label) + " " + label)
                         .collect(Collectors.joining(", "));
+    }
+
+    private static String label(Outcome outcome) {
+        return outcome == Outcome.INSUFFICIENT_EVIDENCE ? "not enough evidence" : outcome.label();
     }
 
     private ParameterException usage(String problem) {
@@ -304,11 +313,8 @@ public final class CheckCommand implements Callable<Integer>, InSession {
             HistoryCheck.Result result = check.run(showOrder);
             progress.clear();
             print(out, shown, result, warnings);
-            return switch (result.verdict()) {
-                case Verdict.Valid ignored -> ExitStatus.VALID;
-                case Verdict.Violation ignored -> ExitStatus.VIOLATION;
-                case Verdict.Unknown ignored -> ExitStatus.UNKNOWN;
-            };
+            counts.merge(label(result.outcome()), 1, Integer::sum);
+            return result.outcome().exitStatus();
         } catch (NoSuchFileException e) {
             return failed(out, err, shown, "no file or run has this name", ExitStatus.USAGE);
         } catch (IOException | IllegalArgumentException e) {
@@ -320,6 +326,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
     }
 
     private int failed(PrintWriter out, PrintWriter err, Path file, String problem, int status) {
+        counts.merge(status == ExitStatus.USAGE ? NOT_READABLE : CHECKER_ERROR, 1, Integer::sum);
         if (output == OutputForm.JSON) {
             Map<String, Object> object = new LinkedHashMap<>();
             object.put("file", file.toString());
@@ -349,14 +356,11 @@ public final class CheckCommand implements Callable<Integer>, InSession {
                         result.verdict().operationCount(),
                         result.model(),
                         result.seconds());
+        out.println(head.formatted(label(result.outcome())));
         switch (result.verdict()) {
-            case Verdict.Valid ignored -> out.println(head.formatted(Outcome.VALID.label()));
-            case Verdict.Unknown unknown -> {
-                out.println(head.formatted(Outcome.UNKNOWN.label()));
-                out.println("  " + unknown.reason());
-            }
+            case Verdict.Valid ignored -> {}
+            case Verdict.Unknown unknown -> out.println("  " + unknown.reason());
             case Verdict.Violation violation -> {
-                out.println(head.formatted(Outcome.VIOLATION.label()));
                 for (String line : ExplanationText.lines(violation.explanation())) {
                     out.println(line.isEmpty() ? "" : "  " + line);
                 }
@@ -377,14 +381,11 @@ public final class CheckCommand implements Callable<Integer>, InSession {
         object.put("model", result.model());
         object.put("operations", result.verdict().operationCount());
         object.put("seconds", result.seconds());
+        object.put("verdict", result.outcome().label());
         switch (result.verdict()) {
-            case Verdict.Valid ignored -> object.put("verdict", Outcome.VALID.label());
-            case Verdict.Unknown unknown -> {
-                object.put("verdict", Outcome.UNKNOWN.label());
-                object.put("reason", unknown.reason());
-            }
+            case Verdict.Valid ignored -> {}
+            case Verdict.Unknown unknown -> object.put("reason", unknown.reason());
             case Verdict.Violation violation -> {
-                object.put("verdict", Outcome.VIOLATION.label());
                 object.put("explanation", violation.explanation().summary());
                 object.put("events", lines(violation.explanation().events()));
                 Results.AnomalyResult anomaly = Results.AnomalyResult.of(violation.explanation());

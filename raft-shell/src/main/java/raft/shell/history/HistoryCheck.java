@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.Budget;
 import raft.checker.Checker;
 import raft.checker.StreamChecker;
+import raft.checker.Successes;
 import raft.checker.Verdict;
 import raft.checker.history.EventSink;
 import raft.checker.history.Guess;
@@ -19,6 +20,7 @@ import raft.checker.history.Value;
 import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
+import raft.harness.judge.Outcome;
 
 import java.io.IOException;
 import java.io.Serial;
@@ -59,10 +61,12 @@ public final class HistoryCheck {
     private final long startNanos = System.nanoTime();
     private boolean tooLarge;
     private boolean transactions;
+    private boolean streaming;
     private Meaning meant;
     private long seed;
     private @Nullable Guess guess;
     private @Nullable History held;
+    private Successes successes = new Successes();
 
     /** Stops the parser if the time is up or the history does not fit into memory. */
     private static final class Stopped extends RuntimeException {
@@ -76,6 +80,8 @@ public final class HistoryCheck {
     /**
      * The result of a check.
      *
+     * @param outcome the verdict as in the results of a run. Too little evidence is an unknown
+     *     {@code verdict}
      * @param model name of the model, or "" if reading stopped before the model was known
      * @param seconds real time for reading and checking
      * @param order a linearization of the operations, if one was requested and the history is valid
@@ -85,11 +91,23 @@ public final class HistoryCheck {
      */
     public record Result(
             Verdict verdict,
+            Outcome outcome,
             String model,
             double seconds,
             List<HistoryEvent> order,
             Meaning meaning,
             long seed) {
+        Result with(Verdict other, double otherSeconds) {
+            return new Result(
+                    other,
+                    other.equals(verdict) ? outcome : outcomeOf(other),
+                    model,
+                    otherSeconds,
+                    order,
+                    meaning,
+                    seed);
+        }
+
         /**
          * Returns a header for a copy of the history that gets the same verdict without options.
          */
@@ -132,11 +150,34 @@ public final class HistoryCheck {
      */
     public Result run(boolean linearization) throws IOException {
         Result result = judged(linearization);
-        return result.verdict() instanceof Verdict.Valid(long count) && count == 0
-                ? result(
-                        new Verdict.Unknown(0, "the history contains no operation of a client"),
-                        List.of())
-                : result;
+        if (result.verdict() instanceof Verdict.Valid(long count) && count == 0) {
+            return unread("the history contains no operation of a client");
+        }
+        String lack = successes.lack();
+        if (lack == null || !(result.verdict() instanceof Verdict.Valid(long count))) {
+            return result;
+        }
+        return new Result(
+                new Verdict.Unknown(count, lack),
+                Outcome.INSUFFICIENT_EVIDENCE,
+                result.model(),
+                result.seconds(),
+                List.of(),
+                meant,
+                seed);
+    }
+
+    /** Checks the same file with another model, without warnings or progress. */
+    Verdict again(Model model, Budget other) throws IOException {
+        return new HistoryCheck(
+                        file, name, asked.with(model), other, _ -> {}, Checker.Progress.NONE)
+                .judged(false)
+                .verdict();
+    }
+
+    /** Returns how the operations ended that {@link #run} checked. */
+    Successes successes() {
+        return successes;
     }
 
     /** Returns what the reader guessed. Null if the file has a header or could not be read. */
@@ -214,6 +255,7 @@ public final class HistoryCheck {
             return unread(TOO_LARGE);
         }
         held = history;
+        successes = Successes.of(history.events());
         Model model = model(history.header(), named -> narrowest(named, history));
         Budget rest = new Budget(left(), budget.memoryBytes());
         if (linearization) {
@@ -230,7 +272,21 @@ public final class HistoryCheck {
     private Result result(Verdict verdict, List<HistoryEvent> order) {
         Model model = meant.model();
         return new Result(
-                verdict, model == null ? "" : model.name(), seconds(), order, meant, seed);
+                verdict,
+                outcomeOf(verdict),
+                model == null ? "" : model.name(),
+                seconds(),
+                order,
+                meant,
+                seed);
+    }
+
+    private static Outcome outcomeOf(Verdict verdict) {
+        return switch (verdict) {
+            case Verdict.Valid _ -> Outcome.VALID;
+            case Verdict.Violation _ -> Outcome.VIOLATION;
+            case Verdict.Unknown _ -> Outcome.UNKNOWN;
+        };
     }
 
     private void watch(long unpackedBytes, long mostBytes) {
@@ -320,7 +376,7 @@ public final class HistoryCheck {
         try (var source = new HistoryFile(file, HistoryFormat.detect(file), asked.reading())) {
             StreamChecker.Result result =
                     StreamChecker.check(
-                            (sink, watch) -> source.stream(warned(sink), watch),
+                            (sink, watch) -> source.stream(observed(sink), watch),
                             header -> {
                                 guess = source.guess();
                                 return model(
@@ -333,11 +389,20 @@ public final class HistoryCheck {
                             },
                             new Budget(left(), budget.memoryBytes()),
                             progress);
+            // Transactions are guessed at their beginning, and the reader has seen more since.
+            guess = source.guess();
             return result(result.verdict(), List.of());
         }
     }
 
-    private EventSink warned(EventSink sink) {
+    /** Passes on the warnings of a reading, and counts its successes. */
+    private EventSink observed(EventSink sink) {
+        var counted = new Successes();
+        // A later reading may stop early.
+        if (!streaming) {
+            successes = counted;
+            streaming = true;
+        }
         return new EventSink() {
             @Override
             public void header(HistoryHeader header) {
@@ -346,6 +411,7 @@ public final class HistoryCheck {
 
             @Override
             public void event(HistoryEvent event) {
+                counted.add(event);
                 sink.event(event);
             }
 

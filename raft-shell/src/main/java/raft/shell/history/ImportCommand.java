@@ -127,6 +127,7 @@ final class ImportCommand implements Callable<Integer> {
                                     + results.operations()
                                     + " operations, "
                                     + modelName);
+            results.reasons().forEach(reason -> histories.out().println("  " + reason));
             if (results.explanation() != null) {
                 TextLines.wrap("", results.explanation(), histories.width() - 2)
                         .forEach(line -> histories.out().println("  " + line));
@@ -168,12 +169,7 @@ final class ImportCommand implements Callable<Integer> {
         Statistics statistics = Statistics.of(index);
         Verdict.Explanation why =
                 verdict instanceof Verdict.Violation violation ? violation.explanation() : null;
-        Outcome outcome =
-                switch (verdict) {
-                    case Verdict.Valid ignored -> Outcome.VALID;
-                    case Verdict.Violation ignored -> Outcome.VIOLATION;
-                    case Verdict.Unknown ignored -> Outcome.UNKNOWN;
-                };
+        Outcome outcome = checked.outcome();
         Map<String, Map<String, Long>> counts = new LinkedHashMap<>();
         statistics
                 .functions()

@@ -2,22 +2,18 @@ package raft.shell.history;
 
 import raft.checker.Budget;
 import raft.checker.Checker;
-import raft.checker.InitialValues;
 import raft.checker.Verdict;
 import raft.checker.history.Assumption;
 import raft.checker.history.Guess;
 import raft.checker.history.HistoryFormat;
-import raft.checker.history.Value;
-import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
-import raft.harness.files.ShellWords;
+import raft.harness.judge.Outcome;
 import raft.shell.history.HistoryCheck.Result;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,12 +23,9 @@ import java.util.function.Consumer;
  * Finds the verdict of a history file, but only if it does not rest on a guess. If the file can be
  * read in two ways, both are checked. If their verdicts differ, the file is refused, and the
  * message names the option that decides. A violation's explanation ends with the assumptions that
- * it depends on.
+ * it depends on; see {@link Notes}.
  */
 public final class Interpretation {
-    /** Time limit for trying other initial values. */
-    private static final Duration INITIAL_VALUES = Duration.ofSeconds(5);
-
     private final Path file;
     private final String name;
     private final Meaning asked;
@@ -92,20 +85,28 @@ public final class Interpretation {
                                 + " such a read found no value");
             }
         }
+        if (errorsOpen
+                && guess != null
+                && guess.unclear() != null
+                && result.outcome() == Outcome.VALID
+                && !check.successes().includeAChange()) {
+            // The only successes may be failed reads that were assumed to have found no value.
+            Result lenient = check(asked.with(Assumption.ERRORS_UNKNOWN)).run(false);
+            result = lenient.outcome() == Outcome.INSUFFICIENT_EVIDENCE ? lenient : result;
+        }
         Verdict verdict = result.verdict();
         if (guess != null && asked.model() == null) {
             verdict = unlessGuessed(result, guess);
         }
         if (verdict instanceof Verdict.Violation violation) {
-            verdict = noted(violation, assumptions(violation.explanation(), check, result, format));
+            var notes = new Notes(check, result, violation.explanation(), asked, format, left());
+            verdict = noted(violation, notes.sentences());
         }
-        return new Result(
-                verdict,
-                result.model(),
-                (System.nanoTime() - startNanos) / 1e9,
-                result.order(),
-                result.meaning(),
-                result.seed());
+        if (verdict instanceof Verdict.Valid && check.successes().areOnlyReads()) {
+            warnings.accept(
+                    name + ": only reads succeeded, so the verdict says little about the store");
+        }
+        return result.with(verdict, (System.nanoTime() - startNanos) / 1e9);
     }
 
     private HistoryCheck check(Meaning meaning) {
@@ -152,58 +153,6 @@ public final class Interpretation {
 
     private static String word(Result result) {
         return isViolation(result) ? "a violation" : "valid";
-    }
-
-    /** Returns one sentence for each assumption without which the violation may disappear. */
-    private List<String> assumptions(
-            Verdict.Explanation why, HistoryCheck check, Result result, HistoryFormat format)
-            throws IOException {
-        List<String> sentences = new ArrayList<>();
-        Model model = result.meaning().model();
-        if (model != null && result.meaning().initial() == null) {
-            Budget left = left();
-            var some =
-                    new Budget(
-                            left.time().compareTo(INITIAL_VALUES) < 0
-                                    ? left.time()
-                                    : INITIAL_VALUES,
-                            left.memoryBytes());
-            Value other = InitialValues.thatExplains(why, check::feed, model, some);
-            if (other != null) {
-                sentences.add(
-                        "The register is assumed to start as %s. If it started as %s, this violation would disappear; to state that, add --initial %s."
-                                .formatted(
-                                        model.equals(Models.KEY_VALUE) ? "nil or \"\"" : "nil",
-                                        Value.shown(other),
-                                        ShellWords.quoted(Value.shown(other))));
-            }
-        }
-        Guess guess = check.guess();
-        if (guess == null) {
-            return sentences;
-        }
-        if (why.anomaly() != null
-                && (asked.model() == null || Isolation.of(asked.model()) == null)) {
-            sentences.add(
-                    "The store is assumed to be strictly serializable. If it promises less, add"
-                            + " --model serializable, snapshot-isolation or read-committed.");
-        }
-        if (format.isJepsen()
-                && model != null
-                && model.shape() == Model.Shape.REGISTER
-                && why.wrongAnswer() != null
-                && why.wrongAnswer().isReadOfNil()) {
-            sentences.add(
-                    "A read of nil is assumed to mean that the register was empty. Knossos accepts"
-                            + " every such read; to do the same, add --assume nil-unknown.");
-        }
-        if (guess.doubt() != null
-                && result.model().equals(guess.model())
-                && asked.initial() == null) {
-            sentences.add("The file may have been misread: " + guess.doubt() + ".");
-        }
-        sentences.addAll(guess.assumed());
-        return sentences;
     }
 
     private static Verdict noted(Verdict.Violation violation, List<String> sentences) {

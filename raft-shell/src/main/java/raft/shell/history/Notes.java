@@ -1,0 +1,196 @@
+package raft.shell.history;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.Budget;
+import raft.checker.InitialValues;
+import raft.checker.Verdict;
+import raft.checker.history.Guess;
+import raft.checker.history.HistoryFormat;
+import raft.checker.history.Value;
+import raft.checker.model.Isolation;
+import raft.checker.model.Model;
+import raft.checker.model.Models;
+import raft.checker.txn.Anomaly;
+import raft.checker.txn.Dependency;
+import raft.harness.files.ShellWords;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Names the assumptions without which a violation may disappear. An assumption that cannot matter
+ * gets no note, because its advice would send the user the wrong way.
+ */
+final class Notes {
+    /** Time limit for trying other initial values or levels. */
+    private static final Duration TRYING = Duration.ofSeconds(5);
+
+    /** The levels to suggest, the strongest first. */
+    private static final List<Isolation> WEAKER =
+            List.of(Isolation.SERIALIZABLE, Isolation.SNAPSHOT_ISOLATION, Isolation.READ_COMMITTED);
+
+    private final HistoryCheck check;
+    private final HistoryCheck.Result result;
+    private final Model model;
+    private final Verdict.Explanation why;
+    private final Meaning asked;
+    private final HistoryFormat format;
+    private final long memoryBytes;
+    private final long endNanos;
+
+    /**
+     * @param check the check that had this result, which is the violation {@code why}
+     * @param asked what the user said about the file
+     */
+    Notes(
+            HistoryCheck check,
+            HistoryCheck.Result result,
+            Verdict.Explanation why,
+            Meaning asked,
+            HistoryFormat format,
+            Budget budget) {
+        this.check = check;
+        this.result = result;
+        this.why = why;
+        this.asked = asked;
+        this.format = format;
+        model = Objects.requireNonNull(result.meaning().model());
+        memoryBytes = budget.memoryBytes();
+        endNanos =
+                System.nanoTime()
+                        + (budget.time().compareTo(TRYING) < 0 ? budget.time() : TRYING).toNanos();
+    }
+
+    /** Returns the notes, each of one or two sentences. */
+    List<String> sentences() throws IOException {
+        List<@Nullable String> notes = new ArrayList<>();
+        notes.add(initialValue());
+        Guess guess = check.guess();
+        if (guess != null) {
+            notes.add(excerpt(guess));
+            notes.add(level(guess));
+            notes.add(session(guess));
+            notes.add(weakerCheckers());
+            notes.add(readOfNil());
+            notes.add(doubt(guess));
+            notes.addAll(guess.assumed());
+        }
+        return notes.stream().filter(Objects::nonNull).toList();
+    }
+
+    private Budget left() {
+        return new Budget(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())), memoryBytes);
+    }
+
+    private @Nullable String initialValue() throws IOException {
+        Value other =
+                result.meaning().initial() == null
+                        ? InitialValues.thatExplains(why, check::feed, model, left())
+                        : null;
+        return other == null
+                ? null
+                : "The register is assumed to start as %s. If it started as %s, this violation would disappear; to state that, add --initial %s."
+                        .formatted(
+                                model.equals(Models.KEY_VALUE) ? "nil or \"\"" : "nil",
+                                Value.shown(other),
+                                ShellWords.quoted(Value.shown(other)));
+    }
+
+    /** No earlier operation can explain a wrong echo, or any anomaly but an unknown element. */
+    private @Nullable String excerpt(Guess guess) {
+        Anomaly anomaly = why.anomaly();
+        boolean mayExplain =
+                anomaly == null
+                        ? !model.equals(Models.ECHO)
+                        : anomaly.kind() == Anomaly.Kind.UNKNOWN_ELEMENT;
+        // Some files count from 1.
+        return guess.firstIndex() > 1 && mayExplain
+                ? "The file seems to begin in the middle of a run: its first index is %d, not 0. If earlier operations are missing, they may explain this violation; check the whole history."
+                        .formatted(guess.firstIndex())
+                : null;
+    }
+
+    private @Nullable String level(Guess guess) throws IOException {
+        if (!guess.transactions()
+                || asked.reading().ownModel()
+                || (asked.model() != null && Isolation.of(asked.model()) != null)) {
+            return null;
+        }
+        String assumed = "The store is assumed to be strictly serializable";
+        if (why.anomaly() == null && !model.equals(Models.LIST_APPEND)) {
+            return assumed + "; the lab checks no weaker level for transactions on registers.";
+        }
+        for (Isolation level : WEAKER) {
+            if (mayBeValid(level)) {
+                List<String> names =
+                        WEAKER.stream().filter(level::isAtLeast).map(Isolation::label).toList();
+                String others = String.join(", ", names.subList(0, names.size() - 1));
+                return "%s. If it promises less, add --model %s%s."
+                        .formatted(
+                                assumed, others.isEmpty() ? "" : others + " or ", names.getLast());
+            }
+        }
+        return null;
+    }
+
+    private boolean mayBeValid(Isolation level) throws IOException {
+        Anomaly anomaly = why.anomaly();
+        try {
+            return (anomaly == null || !anomaly.breaks(level))
+                    && !(check.again(level.model(), left()) instanceof Verdict.Violation);
+        } catch (IllegalArgumentException e) {
+            // The model list-append accepts an element that is appended twice, but no level does.
+            return false;
+        }
+    }
+
+    private @Nullable String session(Guess guess) {
+        Anomaly anomaly = why.anomaly();
+        return guess.anonymous()
+                        && anomaly != null
+                        && anomaly.cycle().stream()
+                                .anyMatch(link -> link.dependency() == Dependency.PROCESS)
+                ? "Transactions without a process are assumed to be one session; if several clients"
+                        + " ran them, record the process of each."
+                : null;
+    }
+
+    private @Nullable String weakerCheckers() {
+        String demand =
+                switch (model.shape()) {
+                    case COUNTER, GROW_ONLY_SET ->
+                            "Maelstrom and Jepsen demand less of counters and sets, often only that"
+                                    + " the final reads have every acknowledged add";
+                    case FIFO_QUEUE, UNORDERED_QUEUE ->
+                            "Jepsen demands less of queues, often only that each acknowledged"
+                                    + " element comes out in the end";
+                    default -> null;
+                };
+        return demand != null && format.isJepsen()
+                ? "The store is assumed to be linearizable, and this history is not. %s, so the test may have passed there."
+                        .formatted(demand)
+                : null;
+    }
+
+    private @Nullable String readOfNil() {
+        return format.isJepsen()
+                        && model.shape() == Model.Shape.REGISTER
+                        && why.wrongAnswer() != null
+                        && why.wrongAnswer().isReadOfNil()
+                ? "A read of nil is assumed to mean that the register was empty. Knossos accepts"
+                        + " every such read; to do the same, add --assume nil-unknown."
+                : null;
+    }
+
+    private @Nullable String doubt(Guess guess) {
+        return guess.doubt() != null
+                        && result.model().equals(guess.model())
+                        && asked.initial() == null
+                ? "The file may have been misread: " + guess.doubt() + "."
+                : null;
+    }
+}
