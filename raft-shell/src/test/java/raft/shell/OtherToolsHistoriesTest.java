@@ -720,11 +720,21 @@ final class OtherToolsHistoriesTest {
     @Test
     void logThatListsOneClientAfterTheOtherIsRefused() throws IOException {
         String log =
-                "[30] 1 :invoke :write 6\n"
-                        + "[40] 1 :ok :write 6\n"
-                        + "[10] 2 :invoke :read nil\n"
-                        + "[20] 2 :ok :read nil";
+                """
+                [30] 1 :invoke :write 6
+                [40] 1 :ok :write 6
+                [10] 2 :invoke :read nil
+                [20] 2 :ok :read nil
+                """;
 
         assertThat(check(REFUSED, log)).contains("the time jumps back from 40 to 10");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void errorNamesItsLineWithEveryKindOfLineEnd(String end) throws IOException {
+        String history = edn("0 write 1").repeat(1000).replace("\n", end) + "  oops";
+
+        assertThat(check(REFUSED, history)).contains(":2001:3: expected a map");
     }
 }

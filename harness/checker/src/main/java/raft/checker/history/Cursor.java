@@ -180,7 +180,7 @@ final class Cursor {
     /** Returns the column of a position, counted from 0. */
     private long columnAt(int at) {
         for (int before = Math.min(at, length) - 1; before >= 0; before--) {
-            if (text[before] == '\n') {
+            if (endsLine(before)) {
                 return at - 1L - before;
             }
         }
@@ -191,9 +191,14 @@ final class Cursor {
     long lineAt(int at) {
         int lines = 0;
         for (int i = Math.min(at, length) - 1; i >= 0; i--) {
-            lines += text[i] == '\n' ? 1 : 0;
+            lines += endsLine(i) ? 1 : 0;
         }
         return firstLine + lines;
+    }
+
+    /** A line ends with LF, CRLF or CR. */
+    private boolean endsLine(int at) {
+        return text[at] == '\n' || (text[at] == '\r' && (at + 1 == length || text[at + 1] != '\n'));
     }
 
     /** Describes the next character for an error message, or returns "the end". */
