@@ -24,6 +24,8 @@ import socket
 import sys
 from types import FrameType
 
+from raftlab_traffic import Traffic, is_refused
+
 TYPE_CHECKING = False  # Importing 'typing' would slow down the start of every client.
 if TYPE_CHECKING:
     from typing import Any, Callable
@@ -34,11 +36,18 @@ os.dup2(2, 1)
 
 _NOT_SUPPORTED, _DID_NOT_HAPPEN, _MAY_HAVE_HAPPENED, _OTHER_VALUE, _ABORTED = 10, 11, 13, 22, 30
 _TIMEOUT_SECONDS = 2.0
+_RAW_BYTES_MAX = 300
+_UNUSED_KEY = "1999999999"  # No workload writes this key.
+_OPERATIONS = ("read", "write", "cas", "txn", "status")
 _ADMIN = ("members", "add_member", "remove_member", "transfer_leader")
 
 
 class NotLeader(Exception):
     """The node has refused the request, and will never carry it out."""
+
+
+class LeadershipLost(Exception):
+    """The node is not the leader, but the request may have reached its log. The next write goes to another node."""
 
 
 class Aborted(Exception):
@@ -66,6 +75,9 @@ class Node:
         self.address = (self.host, self.port)
         self._socket: socket.socket | None = None
         self._unread = b""
+        self._raw = b""  # The end of what the node has answered to the current request.
+        self._answer_may_be_cut = False  # Whether the last HTTP answer was a success with neither a text nor a length.
+        self._tells_missing_keys_clearly = False
 
     def connect(self) -> socket.socket:
         """Returns the connection to the node. After an error, the next request gets a new one."""
@@ -102,21 +114,18 @@ class Node:
 
     def http(self, method: str, path: str, body: str | None = None) -> tuple[int, str]:
         """Sends one request, and returns the status and the text of the answer. Follows no redirect."""
-        import http.client
-        kind = "application/json" if body and body[0] in "{[" else "application/x-www-form-urlencoded"
-        connection = http.client.HTTPConnection(self.host, self.port)
-        try:
-            connection.request(method, path, None if body is None else body.encode(), {} if body is None else {"Content-Type": kind})
-            answer = connection.getresponse()
-            return answer.status, answer.read().decode(errors="replace")
-        finally:
-            connection.close()
+        import raftlab_http
+        status, text, has_length = raftlab_http.request(self.host, self.port, method, path, body)
+        self._raw = f"{status} {text}".encode()[:_RAW_BYTES_MAX]
+        self._answer_may_be_cut = status // 100 == 2 and not text and not has_length
+        return status, text
 
     def _read_more(self) -> None:
         data = self.connect().recv(65536)
         if not data:
             raise ConnectionResetError("the node closed the connection")
         self._unread += data
+        self._raw = (self._raw + data)[-_RAW_BYTES_MAX:]
 
     def _forget_closed_connection(self) -> None:
         """A request to a node that has hung up would end with an unknown outcome, although it cannot arrive."""
@@ -134,28 +143,6 @@ class Node:
             self._socket.setblocking(True)
 
 
-class _Traffic:
-    """Notices whether a request may have left this process. A refused connection is harmless only before that."""
-
-    def __init__(self) -> None:
-        self.may_have_sent = False
-        for name in ("send", "sendall", "sendto", "sendmsg", "connect"):
-            setattr(socket.socket, name, self._watching(getattr(socket.socket, name), name == "connect"))
-
-    def _watching(self, method: Callable[..., Any], may_be_refused: bool) -> Callable[..., Any]:
-        def watched(*arguments: Any) -> Any:
-            self.may_have_sent |= not may_be_refused
-            result = method(*arguments)
-            self.may_have_sent = True
-            return result
-        return watched
-
-    def proves_unsent(self, error: BaseException | None) -> bool:
-        while error is not None and not isinstance(error, ConnectionRefusedError):
-            error = error.__cause__ or error.__context__
-        return error is not None and not self.may_have_sent
-
-
 def _text(value: Any) -> str:
     return value if isinstance(value, str) else json.dumps(value)
 
@@ -170,6 +157,24 @@ def _value(found: Any) -> Any:
 
 def _error(code: int, text: str) -> dict[str, Any]:
     return {"type": "error", "code": code, "text": text}
+
+
+def _read(function: Callable[..., Any], node: Node, key: str) -> Any:
+    """Returns a key's value.
+
+    An empty HTTP answer without a length looks like that of a node that died after the head. It means "no value" only if the node
+    answers the same for a key that was never written, and then again for this key.
+    """
+    for asked in (key, _UNUSED_KEY, key):
+        node._answer_may_be_cut = False
+        value = _value(function(node, asked))
+        if asked == key and (value is not None or not node._answer_may_be_cut):
+            node._tells_missing_keys_clearly |= value is None
+            break
+        node._tells_missing_keys_clearly |= not node._answer_may_be_cut
+        if node._tells_missing_keys_clearly:
+            raise ConnectionResetError("the node closed the connection before the text of its answer")
+    return value
 
 
 def _transact(function: Callable[..., Any], node: Node, steps: list[list[Any]]) -> dict[str, Any]:
@@ -189,9 +194,9 @@ def _carry_out(function: Callable[..., Any], node: Node, request: dict[str, Any]
     if kind in _ADMIN and "node" in request:
         function(node, Node({"node_id": request["node"], "node_ids": node.names, "address": request["address"]}))
         return {"type": kind + "_ok"}
-    result = function(node, *(_text(request[field]) for field in ("key", "value", "from", "to") if field in request))
     if kind == "read":
-        return {"type": "read_ok", "value": _value(result)}
+        return {"type": "read_ok", "value": _read(function, node, _text(request["key"]))}
+    result = function(node, *(_text(request[field]) for field in ("key", "value", "from", "to") if field in request))
     if kind == "members":
         return {"type": "members_ok", "members": list(result)}
     if kind == "status":
@@ -207,9 +212,10 @@ def _time_is_up(number: int, frame: FrameType | None) -> None:
     raise _TimeIsUp()
 
 
-def _answer(function: Callable[..., Any], node: Node, request: dict[str, Any], traffic: _Traffic) -> dict[str, Any]:
+def _answer(function: Callable[..., Any], node: Node, request: dict[str, Any], traffic: Traffic) -> dict[str, Any]:
     node._forget_closed_connection()
-    traffic.may_have_sent = False
+    node._raw = b""
+    traffic.begin_request()
     try:
         try:
             signal.setitimer(signal.ITIMER_REAL, request.get("timeout", 1000 * _TIMEOUT_SECONDS) / 1000)
@@ -223,7 +229,9 @@ def _answer(function: Callable[..., Any], node: Node, request: dict[str, Any], t
         words = "no answer in time" if isinstance(error, _TimeIsUp) else f"{type(error).__name__}: {error}".rstrip(": ")
         if isinstance(error, (NotSupported, Aborted)):
             return _error(_ABORTED if isinstance(error, Aborted) else _NOT_SUPPORTED, words)
-        return _error(_DID_NOT_HAPPEN if isinstance(error, NotLeader) or traffic.proves_unsent(error) else _MAY_HAVE_HAPPENED, words)
+        if isinstance(error, NotLeader) or traffic.proves_unsent(error):
+            return _error(_DID_NOT_HAPPEN, words)
+        return {**_error(_MAY_HAVE_HAPPENED, words), "try_another": isinstance(error, LeadershipLost) or is_refused(error)}
 
 
 def serve(**functions: Any) -> None:
@@ -233,16 +241,19 @@ def serve(**functions: Any) -> None:
         if not callable(known.get(name)) and not callable(known.get("txn")):
             sys.exit(f"the client has no function '{name}'; define it before the call of serve()")
     signal.signal(signal.SIGALRM, _time_is_up)
-    traffic = _Traffic()
+    traffic = Traffic(_answers.fileno())
     for line in sys.stdin:
         message = json.loads(line)
         request = message["body"]
         if request["type"] == "init":
             node = Node(request)
-            answer: dict[str, Any] = {"type": "init_ok", "kit": True, "admin": [name for name in _ADMIN if callable(known.get(name))],
-                                      "rejoins_empty": known.get("REJOINS_EMPTY") is True}
+            answer: dict[str, Any] = {"type": "init_ok", "kit": True, "rejoins_empty": known.get("REJOINS_EMPTY") is True,
+                                      "operations": [name for name in _OPERATIONS if callable(known.get(name))],
+                                      "admin": [name for name in _ADMIN if callable(known.get(name))]}
         elif callable(known.get(request["type"])):
             answer = _answer(known[request["type"]], node, request, traffic)
+            if node._raw:
+                answer["raw"] = node._raw.decode(errors="backslashreplace")
         else:
             answer = _error(_NOT_SUPPORTED, f"the client has no function '{request['type']}'")
         body = {**answer, "in_reply_to": request["msg_id"]}

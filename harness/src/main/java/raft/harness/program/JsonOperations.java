@@ -62,7 +62,7 @@ public final class JsonOperations {
     /**
      * @param value the value that was read, or null
      * @param detail details of an error, or ""
-     * @param another whether the node was temporarily unavailable, so another node is worth trying
+     * @param another whether another node is worth trying. This says nothing about the outcome
      */
     public record Answer(Ending ending, @Nullable Value value, String detail, boolean another) {
         private static Answer done(@Nullable Value value) {
@@ -151,7 +151,11 @@ public final class JsonOperations {
         String text = body.path("text").asString("");
         String name = DEFINITE.get(code);
         if (name == null) {
-            return new Answer(Ending.UNKNOWN, null, "error " + code + " " + text, false);
+            return new Answer(
+                    Ending.UNKNOWN,
+                    null,
+                    "error " + code + " " + text,
+                    body.path("try_another").asBoolean(false));
         }
         if (code == NOT_SUPPORTED) {
             return new Answer(Ending.NOT_SUPPORTED, null, text, false);

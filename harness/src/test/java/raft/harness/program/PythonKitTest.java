@@ -28,10 +28,11 @@ final class PythonKitTest {
                 Files.writeString(
                         folder.resolve("client.py"),
 """
-import socket, time, urllib.request, raftlab
+import os, socket, subprocess, threading, time, urllib.request, raftlab
 unused = socket.socket(); unused.bind(("127.0.0.1", 0)); dead = unused.getsockname()
 def act(node, *arguments):
     %s
+if "early" in act.__code__.co_names: early = socket.create_connection(("127.0.0.1", int(os.environ["PORT"])))
 raftlab.serve(read=act, write=act, txn=act)
 """
                                 .formatted(body.replace("; ", "\n    ")));
@@ -41,6 +42,7 @@ raftlab.serve(read=act, write=act, txn=act)
         builder.environment().put("PYTHONPATH", Path.of("../kit").toAbsolutePath().toString());
         builder.environment().put("no_proxy", "*");
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            builder.environment().put("PORT", String.valueOf(server.getLocalPort()));
             Process client = builder.start();
             try (var input = client.outputWriter()) {
                 input.write(
@@ -69,6 +71,12 @@ raftlab.serve(read=act, write=act, txn=act)
                 "13 | node.send(b\"x\"); socket.create_connection(dead)",
                 "13 | socket.create_connection(node.address).sendall(b\"x\");"
                         + " socket.create_connection(dead)",
+                "13 | os.write(early.fileno(), b\"as TLS does\"); socket.create_connection(dead)",
+                "13 | subprocess.run(\"true\"); socket.create_connection(dead)",
+                "13 | import ctypes; socket.create_connection(dead)",
+                "13 | threading.Thread(target=threading.Event().wait, daemon=True).start();"
+                        + " socket.create_connection(dead)",
+                "13 | raise raftlab.LeadershipLost",
                 "13 | raise ConnectionResetError",
                 "13 | raise ValueError",
                 "13 | time.sleep(600)",

@@ -70,23 +70,29 @@ final class ClientOptions {
     @Nullable String field;
 
     @Option(
+            names = "--http-ok",
+            paramLabel = "REGEX",
+            description = "answers that mean success, if errors also have the status 200")
+    @Nullable Pattern ok;
+
+    @Option(
             names = "--http-missing",
             paramLabel = "REGEX",
-            description = "answers that mean 'no such key' (default: ^404)")
+            description = "answers that mean 'no such key' (default: 404)")
     @Nullable Pattern missing;
 
     @Option(
             names = "--http-unequal",
             paramLabel = "REGEX",
-            description =
-                    "answers to --http-cas that mean 'another value' (default: 404, 409 and 412)")
+            description = "answers to --http-cas that mean 'another value' (default: 404|409|412)")
     @Nullable Pattern unequal;
 
     @Option(
             names = "--not-leader",
             paramLabel = "REGEX",
             description =
-                    "answers of HTTP or Redis that mean 'nothing was done', for example '^503'")
+                    "answers of HTTP or Redis that mean 'nothing was done', for example 503;"
+                            + " replaces the defaults")
     @Nullable Pattern notLeader;
 
     /** Accepts a method, a path with the key, and perhaps a body. */
@@ -110,6 +116,7 @@ final class ClientOptions {
         ShellWords.add(words, "--http-write", write);
         ShellWords.add(words, "--http-cas", cas);
         ShellWords.add(words, "--http-field", field);
+        ShellWords.add(words, "--http-ok", ok);
         ShellWords.add(words, "--http-missing", missing);
         ShellWords.add(words, "--http-unequal", unequal);
         ShellWords.add(words, "--not-leader", notLeader);

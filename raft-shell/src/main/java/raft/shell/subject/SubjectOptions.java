@@ -43,6 +43,7 @@ public class SubjectOptions {
                     "--http-write",
                     "--http-cas",
                     "--http-field",
+                    "--http-ok",
                     "--http-missing",
                     "--http-unequal",
                     "--not-leader");
