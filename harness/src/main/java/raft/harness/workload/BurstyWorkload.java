@@ -43,6 +43,11 @@ final class BurstyWorkload implements Workload {
     }
 
     @Override
+    public void writeFirstValues() {
+        workload.writeFirstValues();
+    }
+
+    @Override
     public void completed(HistoryEvent completion) {
         workload.completed(completion);
     }

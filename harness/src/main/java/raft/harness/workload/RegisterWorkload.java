@@ -84,6 +84,7 @@ public final class RegisterWorkload implements Workload {
     private long nextStartNanos;
     private int casPercent;
     private boolean repeats;
+    private boolean writesFirstValues;
 
     /**
      * @param concurrency number of client threads; after an unknown outcome, the thread of process
@@ -125,7 +126,9 @@ public final class RegisterWorkload implements Workload {
         if (casPercent == 0) {
             return List.of("read", "write");
         }
-        return writes() ? List.of("read", "write", "cas") : List.of("read", "cas");
+        return writes() || writesFirstValues
+                ? List.of("read", "write", "cas")
+                : List.of("read", "cas");
     }
 
     /**
@@ -145,6 +148,11 @@ public final class RegisterWorkload implements Workload {
         if (writes()) {
             casPercent = 0;
         }
+    }
+
+    @Override
+    public void writeFirstValues() {
+        writesFirstValues = !writes();
     }
 
     @Override
@@ -178,7 +186,9 @@ public final class RegisterWorkload implements Workload {
         writtenCount++;
         boolean isSmall = repeats && key instanceof Value.Int(long number) && number % 4 == 1;
         Value fresh = Value.of(isSmall ? random.nextInt(3) : writtenCount);
-        if (percent < options.readPercent + casPercent) {
+        boolean isFirst =
+                writesFirstValues && newestSeen.getOrDefault(key, Value.NIL).equals(Value.NIL);
+        if (percent < options.readPercent + casPercent && !isFirst) {
             return new Operation("cas", key, Value.of(expected(key), fresh));
         }
         return new Operation("write", key, fresh);

@@ -35,6 +35,12 @@ public interface Workload {
      */
     default void dropCas() {}
 
+    /**
+     * Asks a workload that has only compare-and-sets to give each key its first value with a write,
+     * because the system cannot compare a missing key. {@link #functions} shows the result.
+     */
+    default void writeFirstValues() {}
+
     /** Reports the completion of an operation, so that later operations can depend on it. */
     void completed(HistoryEvent completion);
 
