@@ -93,6 +93,10 @@ public interface Cluster extends AutoCloseable {
         return false;
     }
 
+    default ClientSide clientSide() {
+        return ClientSide.NONE;
+    }
+
     /** Starts a client operation. Its result is one {@link Completion.Operation}. */
     void invoke(Invocation invocation);
 

@@ -1,0 +1,25 @@
+package raft.harness.cluster;
+
+import org.jspecify.annotations.Nullable;
+
+/** What a run must ask and tell clients that are programs of their own. */
+public interface ClientSide {
+    /** For clients in the lab's own process, which need none of this. */
+    ClientSide NONE = new ClientSide() {};
+
+    /** Returns what the client can do, or null if that was checked before the cluster started. */
+    default @Nullable Offer offer() {
+        return null;
+    }
+
+    /** Starts the programs for this many logical clients, and waits until they are ready. */
+    default void startFor(int concurrency) throws InterruptedException {}
+
+    /**
+     * Returns the store's own answer to the operation that a process has just completed, or null if
+     * it is unknown. A second call returns null.
+     */
+    default @Nullable String takeRawAnswer(long process) {
+        return null;
+    }
+}

@@ -1,0 +1,89 @@
+package raft.harness.cluster;
+
+import raft.checker.history.TxnStep;
+import raft.harness.workload.Workload;
+import raft.harness.workload.Workloads;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** The operations that a client program can serve. */
+public record Offer(Set<String> operations) {
+    /** Not an operation: reads and writes return a version, and a cas compares it. */
+    public static final String VERSIONS = "versions";
+
+    /** The operations that the protocol for client programs has. */
+    public static final Offer ALL = new Offer(Set.of("read", "write", "cas", TxnStep.FUNCTION));
+
+    /** The user has chosen a workload that the client cannot serve. */
+    public static final class RefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        public RefusedException(String sentence) {
+            super(sentence);
+        }
+    }
+
+    public Offer {
+        operations = Set.copyOf(operations);
+    }
+
+    /** Returns all that a client or a driver must serve for a workload. */
+    public static List<String> neededBy(Workload workload) {
+        List<String> needed = new ArrayList<>(workload.functions());
+        if (workload.model().equals("versioned-register")) {
+            needed.add(VERSIONS);
+        }
+        return needed;
+    }
+
+    /** Names something that a workload needs, for a sentence about a store that lacks it. */
+    public static String words(String needed) {
+        return needed.equals(VERSIONS) ? "versions of keys" : "operation '" + needed + "'";
+    }
+
+    public boolean has(String operation) {
+        return operations.contains(operation);
+    }
+
+    /**
+     * Makes a workload leave out what the client lacks, if it can do without that.
+     *
+     * @return why the client still cannot serve the workload, or ""
+     */
+    public String fit(Workload workload) {
+        if (has("cas")) {
+            // The protocol has no compare-and-set for a key that does not exist.
+            workload.writeFirstValues();
+        } else {
+            workload.dropCas();
+        }
+        return neededBy(workload).stream()
+                .filter(needed -> !has(needed))
+                .findFirst()
+                .map(
+                        needed ->
+                                "the client has no %s, which the workload %s needs; %s"
+                                        .formatted(words(needed), workload.name(), remedy(needed)))
+                .orElse("");
+    }
+
+    private String remedy(String needed) {
+        String other =
+                has("read") && has("write")
+                        ? "register" + (has("cas") ? "" : ":cas=off")
+                        : has(TxnStep.FUNCTION) ? Workloads.TRANSACTIONS : "";
+        List<String> remedies = new ArrayList<>();
+        if (!other.isEmpty()) {
+            remedies.add("use --workload " + other);
+        }
+        if (ALL.has(needed) || other.isEmpty()) {
+            remedies.add(
+                    "extend the client"
+                            + (needed.equals("cas") ? ", for example with --http-cas" : "")
+                            + " (docs/clients.md)");
+        }
+        return String.join(", or ", remedies);
+    }
+}
