@@ -3,6 +3,7 @@ package raft.harness.host;
 import org.jspecify.annotations.Nullable;
 
 import raft.client.Credentials;
+import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.Invocation;
@@ -423,6 +424,11 @@ public abstract class HostCluster extends ObservedCluster {
             closeClients();
             throw new IOException(forwarding.problem());
         }
+    }
+
+    @Override
+    public ClientSide clientSide() {
+        return clients instanceof ClientSide programs ? programs : ClientSide.NONE;
     }
 
     @Override
