@@ -11,7 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Tracks which nodes have stopped answering clients. A refusal counts as an answer. */
+/**
+ * Tracks which nodes have stopped answering clients. A refusal counts as an answer. A request that
+ * the lab did not send, or whose client program ended, says nothing about the node.
+ */
 public final class Silences {
     /** A few requests may time out on any node. */
     private static final int REQUESTS_MIN = 3;
@@ -25,7 +28,7 @@ public final class Silences {
 
     void completed(HistoryEvent event, HistoryEvent invocation) {
         String name = event.node() == null ? invocation.node() : event.node();
-        if (name == null) {
+        if (name == null || Outcomes.Ending.TIMED_OUT_UNSENT.isIn(event.error())) {
             return;
         }
         Node node = nodes.computeIfAbsent(name, _ -> new Node());

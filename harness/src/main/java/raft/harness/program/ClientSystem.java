@@ -2,6 +2,7 @@ package raft.harness.program;
 
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Offer;
 import raft.harness.system.ImageSource;
 import raft.harness.system.Placement;
 import raft.harness.system.Start;
@@ -69,6 +70,6 @@ public class ClientSystem implements SystemUnderTest {
 
     @Override
     public boolean serves(String function) {
-        return ClientPrograms.serves(function);
+        return Offer.ALL.has(function);
     }
 }

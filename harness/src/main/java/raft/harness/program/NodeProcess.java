@@ -182,7 +182,11 @@ public final class NodeProcess {
             flush();
             Message answer = output.next();
             if (answer == null) {
-                throw new IOException("the client has ended");
+                throw new IOException(
+                        done.isDone()
+                                ? "the client did not answer within %d s, so the lab ended it"
+                                        .formatted(millis / 1000)
+                                : "the client has ended");
             }
             return answer.body();
         } finally {

@@ -2,7 +2,9 @@ package raft.harness.program;
 
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
+import raft.harness.cluster.Invocation;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -12,19 +14,30 @@ import java.util.List;
  */
 record Probe(String kind, String f, Value key, Value value) {
 
-    /** Returns the probes for a workload with these functions. They use only one key. */
-    static List<Probe> of(List<String> functions, Value key) {
-        if (functions.contains(TxnStep.FUNCTION)) {
-            return List.of(
-                    transaction("read", TxnStep.read(key)),
-                    transaction("write", TxnStep.append(key, Value.of(1))));
+    /** A store may keep lists and registers under the same keys, so lists get other keys. */
+    private static final long LIST_KEY_OFFSET = 100;
+
+    /** Returns the probes for workloads with these functions. */
+    static List<Probe> of(List<String> functions, long number) {
+        List<Probe> probes = new ArrayList<>();
+        Value key = Value.of(number);
+        if (!functions.equals(List.of(TxnStep.FUNCTION))) {
+            probes.add(new Probe("read", "read", key, Value.NIL));
+            probes.add(new Probe("write", "write", key, Value.of(1)));
         }
-        List<Probe> probes =
-                List.of(
-                        new Probe("read", "read", key, Value.NIL),
-                        new Probe("write", "write", key, Value.of(1)),
-                        new Probe("cas", "cas", key, Value.of(Value.of(1), Value.of(2))));
-        return probes.subList(0, functions.contains("cas") ? 3 : 2);
+        if (functions.contains("cas")) {
+            probes.add(new Probe("cas", "cas", key, Value.of(Value.of(1), Value.of(2))));
+        }
+        if (functions.contains(TxnStep.FUNCTION)) {
+            Value list = Value.of(number + LIST_KEY_OFFSET);
+            probes.add(transaction("read", TxnStep.read(list)));
+            probes.add(transaction("write", TxnStep.append(list, Value.of(1))));
+        }
+        return probes;
+    }
+
+    Invocation at(String node, long timeoutNanos) {
+        return new Invocation(0, node, f, key, value, timeoutNanos);
     }
 
     private static Probe transaction(String kind, TxnStep step) {

@@ -2,10 +2,12 @@ package raft.harness.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.CountedTerms;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Offer;
 import raft.harness.files.FileTools;
 import raft.harness.system.Operator;
 import raft.harness.system.SystemClients;
@@ -102,58 +104,86 @@ public final class UserClient {
                         functions,
                         sink,
                         remarks);
-        ClientStatus asking =
-                new ClientStatus(client.inside(launcher), nodes, folder.resolve("clients/status"));
-        return new SystemClients() {
-            @Override
-            public void awaitAnswers(long timeoutMillis) throws IOException, InterruptedException {
-                programs.awaitAnswers(timeoutMillis);
-                if (asking.isAnswered()) {
-                    states = asking;
-                    return;
-                }
-                asking.close();
-                // A client may crash on a request that it does not know. That is no news.
-                FileTools.deleteTree(folder.resolve("clients/status"));
-                if (leader != null) {
-                    leader.awaitLeader(nodes, LEADER_MILLIS);
-                } else if (infersLeader && programs.hasOneWriter()) {
-                    writes = programs;
-                }
-            }
+        return new Clients(programs, nodes);
+    }
 
-            @Override
-            public Operator operator() {
-                return new ClientOperator(
-                        client.inside(launcher),
-                        nodes,
-                        folder.resolve("clients/admin"),
-                        programs.offer());
-            }
+    /** The client programs for operations, for the status and for administrative requests. */
+    private final class Clients implements SystemClients, ClientSide {
+        private final ClientPrograms programs;
+        private final Map<String, InetSocketAddress> nodes;
+        private final ClientStatus asking;
 
-            @Override
-            public boolean handlesTimeouts() {
-                return programs.handlesTimeouts();
-            }
+        Clients(ClientPrograms programs, Map<String, InetSocketAddress> nodes) {
+            this.programs = programs;
+            this.nodes = nodes;
+            this.asking =
+                    new ClientStatus(
+                            client.inside(launcher), nodes, folder.resolve("clients/status"));
+        }
 
-            @Override
-            public long firstWriteMillis() {
-                return programs.firstWriteMillis();
+        @Override
+        public void awaitAnswers(long timeoutMillis) throws IOException, InterruptedException {
+            programs.awaitAnswers(timeoutMillis);
+            if (programs.mayAnswerStatus() && asking.isAnswered()) {
+                states = asking;
+                return;
             }
+            asking.close();
+            // A client may crash on a request that it does not know. That is no news.
+            FileTools.deleteTree(folder.resolve("clients/status"));
+            if (leader != null) {
+                leader.awaitLeader(nodes, LEADER_MILLIS);
+            } else if (infersLeader && programs.hasOneWriter()) {
+                writes = programs;
+            }
+        }
 
-            @Override
-            public void invoke(Invocation invocation) {
-                programs.invoke(invocation);
-            }
+        @Override
+        public Operator operator() {
+            return new ClientOperator(
+                    client.inside(launcher),
+                    nodes,
+                    folder.resolve("clients/admin"),
+                    programs.initOk());
+        }
 
-            @Override
-            public void close() {
-                states = null;
-                writes = null;
-                asking.close();
-                programs.close();
-            }
-        };
+        @Override
+        public boolean handlesTimeouts() {
+            return programs.handlesTimeouts();
+        }
+
+        @Override
+        public long firstWriteMillis() {
+            return programs.firstWriteMillis();
+        }
+
+        @Override
+        public Offer offer() {
+            return programs.offer();
+        }
+
+        @Override
+        public void startFor(int concurrency) throws InterruptedException {
+            programs.startFor(concurrency);
+        }
+
+        @Override
+        public void invoke(Invocation invocation) {
+            programs.invoke(invocation);
+        }
+
+        @Override
+        public @Nullable String takeRawAnswer(long process) {
+            return programs.takeRawAnswer(process);
+        }
+
+        @Override
+        public void close() {
+            states = null;
+            writes = null;
+            asking.close();
+            programs.close();
+        }
     }
 
     /** Returns the status of a node that accepts connections. */

@@ -10,7 +10,6 @@ import raft.harness.host.Forwarding;
 import raft.harness.netns.LocalCluster;
 import raft.harness.netns.LocalHosts;
 import raft.harness.netns.LocalNode;
-import raft.harness.program.ClientPrograms;
 import raft.harness.program.ClientSystem;
 import raft.harness.program.UserClient;
 import raft.harness.run.Policy;
@@ -129,7 +128,7 @@ final class Command implements Subject {
 
     @Override
     public String whyNot(String workload) {
-        return Subjects.whyNot(system(), ClientPrograms::serves, workload);
+        return Subjects.whyNoClient(workload);
     }
 
     @Override

@@ -53,7 +53,7 @@ final class Composed extends InContainers {
 
     @Override
     public String whyNot(String workload) {
-        return Subjects.whyNot(services.name(), services::serves, workload);
+        return Subjects.whyNoClient(workload);
     }
 
     @Override

@@ -41,6 +41,14 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
         return Subjects.whyNotOurNode(workload);
     }
 
+    /**
+     * Returns whether a client program talks to its nodes. Only a started cluster can then tell
+     * which workloads the program serves, in {@link Cluster#clientSide}.
+     */
+    default boolean hasClientProgram() {
+        return choice().client().isGiven();
+    }
+
     /** Returns the families of faults that would prove nothing about it, or that it cannot have. */
     default Set<Family> lacks() {
         return Set.of();

@@ -2,6 +2,7 @@ package raft.harness.subject;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Offer;
 import raft.harness.run.PlantedBug;
 import raft.harness.workload.Workloads;
 
@@ -151,18 +152,23 @@ public final class Subjects {
                 : "";
     }
 
+    /** Returns why no client program can serve a workload, or "". */
+    static String whyNoClient(String workload) {
+        return Offer.ALL.fit(Workloads.parse(workload).make(1, 1, 1));
+    }
+
     /** Returns which operation of a workload a system lacks, or "". */
     static String whyNot(String system, Predicate<String> serves, String workload) {
-        return Workloads.parse(workload).make(1, 1, 1).functions().stream()
+        return Offer.neededBy(Workloads.parse(workload).make(1, 1, 1)).stream()
                 .filter(f -> !serves.test(f))
                 .findFirst()
                 .map(
                         f ->
                                 "the system "
                                         + system
-                                        + " has no operation '"
-                                        + f
-                                        + "'; use --workload register"
+                                        + " has no "
+                                        + Offer.words(f)
+                                        + "; use --workload register"
                                         + (f.equals("cas") ? ":cas=off" : ""))
                 .orElse("");
     }

@@ -90,6 +90,62 @@ final class ClientProgramsTest {
     }
 
     @Test
+    void clientThatDeclaresItsOperationsGetsNoOthers() throws Exception {
+        String declaration = "answer['operations'] = ['read', 'write']; assert kind != 'cas'";
+        try (ClientPrograms clients = clients(declaration)) {
+            clients.awaitAnswers(20_000);
+            assertThat(clients.offer().operations()).containsOnly("read", "write");
+            assertThat(clients.mayAnswerStatus()).isFalse();
+        }
+    }
+
+    @Test
+    void clientThatDeclaresNothingIsProbed() throws Exception {
+        try (ClientPrograms clients = clients("pass")) {
+            clients.awaitAnswers(20_000);
+            assertThat(clients.offer().operations()).containsOnly("read", "write", "cas");
+        }
+        try (ClientPrograms clients =
+                clients("if kind == 'cas': answer.update(type='error', code=10)")) {
+            clients.awaitAnswers(20_000);
+            assertThat(clients.offer().operations()).containsOnly("read", "write");
+        }
+    }
+
+    @Test
+    void uncertainRedirectSendsTheNextWriteToAnotherNode() throws Exception {
+        nodes.put("db2", new InetSocketAddress(InetAddress.getLoopbackAddress(), 8001));
+        String redirect =
+                "if kind == 'write' and message['dest'] == 'db1': answer.update(type='error',"
+                        + " code=13, try_another=True)";
+        try (ClientPrograms clients = clients(redirect)) {
+            clients.awaitAnswers(20_000);
+            assertThat(run(clients, "write", 1, 5).node()).isEqualTo("db2");
+        }
+    }
+
+    @Test
+    void startOfTheClientDoesNotCountAsAnElection() throws Exception {
+        try (ClientPrograms clients = clients("if kind == 'init': time.sleep(1)")) {
+            long begin = System.nanoTime();
+            clients.awaitAnswers(20_000);
+            assertThat(clients.firstWriteMillis())
+                    .isBetween(0L, (System.nanoTime() - begin) / 1_000_000 - 1_000);
+        }
+    }
+
+    @Test
+    void rawAnswerIsTheStoresOrElseThePrograms() throws Exception {
+        try (ClientPrograms clients = clients("if kind == 'read': answer['raw'] = '404 gone'")) {
+            clients.awaitAnswers(20_000);
+            run(clients, "read", 1, 0);
+            assertThat(clients.takeRawAnswer(0)).isEqualTo("404 gone");
+            run(clients, "write", 1, 5);
+            assertThat(clients.takeRawAnswer(0)).isEqualTo("{\"type\":\"write_ok\",\"more\":1}");
+        }
+    }
+
+    @Test
     void writeWithoutAnswerMayHaveHappened() throws Exception {
         try (ClientPrograms clients = clients("if body.get('value') == 99: time.sleep(1)")) {
             clients.awaitAnswers(20_000);
