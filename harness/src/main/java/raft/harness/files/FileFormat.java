@@ -30,6 +30,7 @@ public enum FileFormat {
     CLOCK_LINES(1),
     TRANSITION_LINES(1),
     MESSAGE_LINES(1),
+    ANSWER_LINES(1),
     NIGHT(2),
     NIGHT_SUMMARY(1),
     NIGHT_LINES(1),

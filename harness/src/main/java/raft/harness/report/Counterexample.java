@@ -3,6 +3,7 @@ package raft.harness.report;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Verdict;
+import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.TxnStep;
@@ -22,6 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The part of a history that shows a violation, with an explanation.
@@ -33,14 +35,19 @@ import java.util.stream.IntStream;
  *     nanoseconds since the start of the run
  * @param node the node that gave the wrong answer, or "" if it is unknown
  * @param anomaly what transactions did wrong; null for other operations
+ * @param answers what the store itself answered, as far as the run has recorded that
  */
 public record Counterexample(
         String summary,
         List<HistoryEvent> events,
         long toNanos,
         String node,
-        Results.@Nullable AnomalyResult anomaly) {
+        Results.@Nullable AnomalyResult anomaly,
+        List<RawAnswers.Answer> answers) {
     private static final Pattern NUMBER = Pattern.compile("^\\s*(\\d{1,18})\\s.*");
+
+    /** A workload may write the same value many times. */
+    private static final int SOURCES_MAX = 20;
 
     public Counterexample {
         events = List.copyOf(events);
@@ -66,7 +73,8 @@ public record Counterexample(
                 numbers,
                 history,
                 position < 0 ? null : history.event(position),
-                anomaly(run.results().path("anomaly")));
+                anomaly(run.results().path("anomaly")),
+                RawAnswers.kept(run.folder()));
     }
 
     private static Results.@Nullable AnomalyResult anomaly(JsonNode saved) {
@@ -98,7 +106,8 @@ public record Counterexample(
                 numbers,
                 history,
                 explanation.wrongAnswer(),
-                Results.AnomalyResult.of(explanation));
+                Results.AnomalyResult.of(explanation),
+                List.of());
     }
 
     /** In an excerpt or another tool's history, an event's index differs from its position. */
@@ -114,7 +123,8 @@ public record Counterexample(
             BitSet numbers,
             HistoryIndex history,
             @Nullable HistoryEvent wrongAnswer,
-            Results.@Nullable AnomalyResult anomaly) {
+            Results.@Nullable AnomalyResult anomaly,
+            List<RawAnswers.Answer> answers) {
         long provenNanos = numbers.isEmpty() ? 0 : history.timeNanos(numbers.length() - 1);
         return new Counterexample(
                 summary,
@@ -123,7 +133,36 @@ public record Counterexample(
                         .toList(),
                 wrongAnswer == null ? provenNanos : wrongAnswer.timeNanos(),
                 wrongAnswer == null || wrongAnswer.node() == null ? "" : wrongAnswer.node(),
-                anomaly);
+                anomaly,
+                answers);
+    }
+
+    /**
+     * Returns the events, and the completions of the writes whose values they saw. A write that is
+     * recorded as failed is not among the events, although its answer may explain everything.
+     */
+    public List<HistoryEvent> withSources(History history) {
+        Set<List<Value>> seen =
+                events.stream()
+                        .filter(event -> event.type() == HistoryEvent.Type.OK)
+                        .filter(event -> event.f().equals("read") || event.f().equals("cas"))
+                        .map(event -> List.of(event.key(), side(event, true)))
+                        .collect(Collectors.toSet());
+        List<HistoryEvent> sources =
+                history.events().stream()
+                        .filter(event -> event.type() != HistoryEvent.Type.INVOKE)
+                        .filter(event -> event.f().equals("write") || event.f().equals("cas"))
+                        .filter(event -> seen.contains(List.of(event.key(), side(event, false))))
+                        .limit(SOURCES_MAX)
+                        .toList();
+        return Stream.concat(events.stream(), sources.stream()).toList();
+    }
+
+    /** Returns an event's value; for a cas, the expected or else the new value. */
+    private static Value side(HistoryEvent event, boolean isExpected) {
+        return event.f().equals("cas") && event.value() instanceof Value.Seq(List<Value> pair)
+                ? isExpected ? pair.getFirst() : pair.getLast()
+                : event.value();
     }
 
     /** Returns the last event of each operation: its completion, if it has one. */

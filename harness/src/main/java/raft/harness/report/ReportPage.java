@@ -414,6 +414,23 @@ public final class ReportPage {
             out.append("</td></tr>");
         }
         out.append("</tbody></table></div></details>");
+        rawAnswers(out, example.answers());
+    }
+
+    private static void rawAnswers(StringBuilder out, List<RawAnswers.Answer> answers) {
+        if (answers.isEmpty()) {
+            return;
+        }
+        out.append("<details open><summary>What the store answered</summary>");
+        out.append("<div class=\"scroll\"><table><thead><tr><th class=\"num\">event</th>");
+        out.append("<th>operation</th><th>answer</th></tr></thead><tbody>");
+        for (RawAnswers.Answer answer : answers) {
+            out.append("<tr><td class=\"num\">").append(answer.index());
+            cell(out, answer.operation());
+            cell(out, RawAnswers.shown(answer.text()));
+            out.append("</td></tr>");
+        }
+        out.append("</tbody></table></div></details>");
     }
 
     private static void cell(StringBuilder out, String text) {

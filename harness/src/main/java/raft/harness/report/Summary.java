@@ -42,6 +42,8 @@ public final class Summary {
             lines.add("");
             lines.add("The operations involved:");
             results.counterexample().forEach(line -> lines.add("  " + line));
+            RawAnswers.lines(RawAnswers.kept(Path.of(results.run())))
+                    .forEach(line -> lines.add("  " + line));
         }
         if (!lines.isEmpty()) {
             lines.add("");

@@ -1,5 +1,7 @@
 package raft.harness.run;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.checker.EventLine;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
@@ -8,14 +10,17 @@ import raft.checker.history.Value;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Offer;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
+import raft.harness.report.RawAnswers;
 import raft.harness.run.SelfTestClients.WrongException;
 import raft.harness.workload.Operation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -40,19 +45,25 @@ final class ClientSelfTest {
      * @param wrong what went wrong, as one sentence; "" if nothing
      * @param isSlow whether the only problem is that answers take longer than the timeout
      * @param events the operations of the test
+     * @param rawAnswers the store's own answers, by the index of their event
      */
-    record Result(String wrong, boolean isSlow, List<HistoryEvent> events) {
+    record Result(
+            String wrong, boolean isSlow, List<HistoryEvent> events, Map<Long, String> rawAnswers) {
         private static final int EVENTS_SHOWN = 8;
 
         /** Returns the last events for the user, one line each. */
         List<String> lastLines() {
             return events.stream()
                     .skip(Math.max(0, events.size() - EVENTS_SHOWN))
-                    .map(
-                            event ->
-                                    EventLine.of(event)
-                                            + (event.error() == null ? "" : "  " + event.error()))
+                    .map(this::line)
                     .toList();
+        }
+
+        private String line(HistoryEvent event) {
+            String raw = rawAnswers.get(event.index());
+            return EventLine.of(event)
+                    + (event.error() == null ? "" : "  " + event.error())
+                    + (raw == null ? "" : "  answer: " + RawAnswers.shown(raw));
         }
     }
 
@@ -88,33 +99,50 @@ final class ClientSelfTest {
     /**
      * Runs the test. No fault may be active when it starts.
      *
-     * @param functions the operations of the workload
+     * @param functions see {@link Offer#neededBy}
      * @param readyNanos how long the cluster may need for an election
      */
     static Result run(Cluster cluster, Set<String> functions, long timeoutNanos, long readyNanos)
             throws InterruptedException {
         var clients = new SelfTestClients(cluster, timeoutNanos, readyNanos);
+        try {
+            Part part = part(cluster, clients, functions, timeoutNanos, readyNanos);
+            if (part == null) {
+                new OperationsSelfTest(clients, functions).check();
+            } else {
+                new ClientSelfTest(cluster, clients, part, readyNanos).check();
+            }
+            return new Result("", false, clients.events(), clients.rawAnswers());
+        } catch (WrongException e) {
+            return new Result(
+                    String.valueOf(e.getMessage()),
+                    clients.isSlow(),
+                    clients.events(),
+                    clients.rawAnswers());
+        }
+    }
+
+    private static @Nullable Part part(
+            Cluster cluster,
+            SelfTestClients clients,
+            Set<String> functions,
+            long timeoutNanos,
+            long readyNanos) {
         long lagNanos = Math.max(LAG_NANOS, 2 * timeoutNanos);
-        Part part;
         if (functions.contains(TxnStep.FUNCTION)) {
             // Most levels of isolation allow old reads.
-            part = new ListSelfTest(cluster, clients, Math.max(lagNanos, readyNanos));
-        } else if (functions.containsAll(Set.of("read", "write"))) {
-            part = new RegisterSelfTest(cluster, clients, lagNanos, functions.contains("cas"));
-        } else {
-            return new Result("", false, List.of());
+            return new ListSelfTest(cluster, clients, Math.max(lagNanos, readyNanos));
         }
-        try {
-            part.checkWithoutFaults();
-            if (!cluster.handlesTimeouts()
-                    && !cluster.impossible().containsKey(FaultKind.PAUSE_ALL)) {
-                var test = new ClientSelfTest(cluster, clients, part, readyNanos);
-                test.failedWritesNeverHappen();
-                test.awaitEndOfElections();
-            }
-            return new Result("", false, clients.events());
-        } catch (WrongException e) {
-            return new Result(String.valueOf(e.getMessage()), clients.isSlow(), clients.events());
+        return functions.containsAll(Set.of("read", "write")) && !functions.contains(Offer.VERSIONS)
+                ? new RegisterSelfTest(cluster, clients, lagNanos, functions.contains("cas"))
+                : null;
+    }
+
+    private void check() throws InterruptedException, WrongException {
+        part.checkWithoutFaults();
+        if (!cluster.handlesTimeouts() && !cluster.impossible().containsKey(FaultKind.PAUSE_ALL)) {
+            failedWritesNeverHappen();
+            awaitEndOfElections();
         }
     }
 

@@ -3,14 +3,18 @@ package raft.harness.run;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
+import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
+import raft.harness.workload.Operation;
+import raft.harness.workload.Retry;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.util.List;
 
 /**
  * How fast a cluster works without faults, and what follows from that for a test.
@@ -32,12 +36,26 @@ public record Pace(long electionMillis, long writeMillis, double writesPerSecond
 
     private static final long FIRST_PROCESS = 2_000_000_000;
 
-    /** Measures a cluster that has just started. Returns null if its writes do not succeed. */
-    static @Nullable Pace measure(Cluster cluster) throws InterruptedException {
-        // The first write may start a client, and waits for only a part of a heartbeat.
-        long one = nanosOfWrites(cluster, 0, 1) < 0 ? -1 : nanosOfWrites(cluster, 1, 1);
+    /**
+     * Measures a cluster that has just started. Returns null if its writes do not succeed.
+     *
+     * @param functions the workload's operations; the client may have no others
+     */
+    static @Nullable Pace measure(Cluster cluster, List<String> functions)
+            throws InterruptedException {
+        boolean appends = functions.contains(TxnStep.FUNCTION);
+        if (!appends && !functions.contains("write")) {
+            return null;
+        }
+        // The first write waits for only a part of a heartbeat.
+        long one =
+                nanosOfWrites(cluster, appends, 0, 1) < 0
+                        ? -1
+                        : nanosOfWrites(cluster, appends, 1, 1);
         long several =
-                one < FAST_WRITE_MILLIS * 1_000_000 ? one : nanosOfWrites(cluster, 2, TOGETHER);
+                one < FAST_WRITE_MILLIS * 1_000_000
+                        ? one
+                        : nanosOfWrites(cluster, appends, 2, TOGETHER);
         return one < 0 || several < 0
                 ? null
                 : new Pace(
@@ -47,19 +65,22 @@ public record Pace(long electionMillis, long writeMillis, double writesPerSecond
     }
 
     /** Returns -1 if a write fails at every node. */
-    private static long nanosOfWrites(Cluster cluster, int first, int count)
+    private static long nanosOfWrites(Cluster cluster, boolean appends, int first, int count)
             throws InterruptedException {
         for (int attempt = 0; attempt < cluster.nodes().size(); attempt++) {
             long startNanos = cluster.nowNanos();
             for (int i = first; i < first + count; i++) {
+                Value key = Value.of(FIRST_KEY + i);
+                Value value = Value.of(1 + attempt);
                 cluster.invoke(
-                        new Invocation(
+                        Invocation.of(
                                 FIRST_PROCESS + i + attempt * 100L,
                                 cluster.nodes().getFirst(),
-                                "write",
-                                Value.of(FIRST_KEY + i),
-                                Value.of(1),
-                                PATIENCE_NANOS));
+                                appends
+                                        ? Operation.transaction(List.of(TxnStep.append(key, value)))
+                                        : new Operation("write", key, value),
+                                PATIENCE_NANOS,
+                                Retry.NEVER));
             }
             boolean succeeded = true;
             for (int open = count; open > 0; ) {

@@ -39,6 +39,7 @@ final class RegisterSelfTest implements ClientSelfTest.Part {
         valuesComeBack();
         if (hasCas) {
             onlyOneReplacesAValue();
+            replacedValueComesBack();
         }
     }
 
@@ -63,17 +64,39 @@ final class RegisterSelfTest implements ClientSelfTest.Part {
     }
 
     private void valuesComeBack() throws InterruptedException, WrongException {
-        Value written = write();
+        awaitRead("the client wrote ", write());
+    }
+
+    private void replacedValueComesBack() throws InterruptedException, WrongException {
+        Value now = write();
+        Completion.Operation cas = clients.untilDecided("cas", () -> replace(now));
+        if (cas.type() == Type.OK) {
+            awaitRead("the client's cas wrote ", newValue(cas.invocation().value()));
+        }
+    }
+
+    private void awaitRead(String how, Value written) throws InterruptedException, WrongException {
         long deadlineNanos = cluster.nowNanos() + lagNanos;
         Value read = read(KEY);
-        while (!read.equals(written) && !clients.uncertain().contains(read)) {
+        while (!read.equals(written) && !mayHaveBeenWritten(read)) {
             if (cluster.nowNanos() > deadlineNanos) {
-                throw new WrongException(
-                        "the client wrote " + written + ", but then read " + Value.shown(read));
+                throw new WrongException(how + written + ", but then read " + Value.shown(read));
             }
             clients.pause();
             read = read(KEY);
         }
+    }
+
+    private boolean mayHaveBeenWritten(Value value) {
+        return clients.events().stream()
+                .anyMatch(
+                        event ->
+                                event.type() == Type.INFO && newValue(event.value()).equals(value));
+    }
+
+    /** Returns the value that a write or a cas stores. */
+    private static Value newValue(Value argument) {
+        return argument instanceof Value.Seq(List<Value> pair) ? pair.getLast() : argument;
     }
 
     private void onlyOneReplacesAValue() throws InterruptedException, WrongException {

@@ -8,6 +8,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes;
+import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.workload.Operation;
 
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Sends the operations of a {@link ClientSelfTest}, and records them. */
@@ -40,6 +42,7 @@ final class SelfTestClients {
 
     private final Chronicle chronicle = new Chronicle();
     private final List<HistoryEvent> events = new ArrayList<>();
+    private final Map<Long, String> rawAnswers = new HashMap<>();
     private final Cluster cluster;
     private final long timeoutNanos;
     private final long readyNanos;
@@ -64,6 +67,11 @@ final class SelfTestClients {
         return events;
     }
 
+    /** Returns the store's own answers, by the index of their event. */
+    Map<Long, String> rawAnswers() {
+        return rawAnswers;
+    }
+
     /** Returns whether an operation was found to take longer than the timeout. */
     boolean isSlow() {
         return isSlow;
@@ -82,10 +90,31 @@ final class SelfTestClients {
      */
     Completion.Operation untilDone(String name, Supplier<Operation> attempts)
             throws InterruptedException, WrongException {
+        return until(ended -> ended.type() == Type.OK, name, attempts);
+    }
+
+    /**
+     * Like {@link #untilDone}, but also accepts a comparison that failed, and a compare-and-set
+     * that is not supported. An earlier attempt with an unknown outcome may have changed the key.
+     */
+    Completion.Operation untilDecided(String name, Supplier<Operation> attempts)
+            throws InterruptedException, WrongException {
+        return until(
+                ended ->
+                        ended.type() == Type.OK
+                                || Ending.COMPARE_FAILED.isIn(ended.error())
+                                || (name.equals("cas") && Ending.NOT_SUPPORTED.isIn(ended.error())),
+                name,
+                attempts);
+    }
+
+    private Completion.Operation until(
+            Predicate<Completion.Operation> isEnough, String name, Supplier<Operation> attempts)
+            throws InterruptedException, WrongException {
         long deadlineNanos = cluster.nowNanos() + readyNanos;
         for (int client = 0; ; client++) {
             Completion.Operation ended = all(List.of(attempts.get()), client).getFirst();
-            if (ended.type() == Type.OK) {
+            if (isEnough.test(ended)) {
                 return ended;
             }
             if (ended.type() == Type.INFO) {
@@ -170,6 +199,10 @@ final class SelfTestClients {
                 long process = operation.invocation().process();
                 ended.put(process, operation);
                 events.add(chronicle.ended(operation, cluster.nowNanos()));
+                String raw = cluster.clientSide().takeRawAnswer(process);
+                if (raw != null) {
+                    rawAnswers.put(events.getLast().index(), raw);
+                }
                 if (operation.type() == Type.INFO) {
                     // As in a run, the client continues as a new process.
                     processes.values().remove(process);

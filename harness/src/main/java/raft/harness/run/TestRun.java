@@ -5,15 +5,19 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.Budget;
 import raft.checker.Verdict;
 import raft.checker.history.History;
+import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
+import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.model.Isolation;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
+import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Offer;
 import raft.harness.cluster.SlowStep;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
@@ -26,6 +30,8 @@ import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
 import raft.harness.judge.RunRecord;
+import raft.harness.report.Counterexample;
+import raft.harness.report.RawAnswers;
 import raft.harness.report.ReportPage;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
@@ -130,6 +136,9 @@ public final class TestRun {
 
     private List<String> selfTest = List.of();
 
+    /** Why the client cannot serve the workload, or "". */
+    private String refusal = "";
+
     /** When the workload began, on the clock of {@link Cluster#utcMillis}. */
     private long startMillis;
 
@@ -166,6 +175,7 @@ public final class TestRun {
      * @param stopRequested returns true if the run should end early
      * @return the results, also saved as results.json if possible
      * @throws IOException if the run's folder cannot be created
+     * @throws Offer.RefusedException if the client cannot serve the workload
      */
     public static Results run(
             Parameters parameters,
@@ -204,7 +214,11 @@ public final class TestRun {
         } finally {
             folder.setRunning(false);
         }
-        return run.judge(Files.exists(folder.historyFile()), budget);
+        Results results = run.judge(Files.exists(folder.historyFile()), budget);
+        if (!run.refusal.isEmpty()) {
+            throw new Offer.RefusedException(run.refusal);
+        }
+        return results;
     }
 
     /**
@@ -214,8 +228,11 @@ public final class TestRun {
     private void work(ClusterStarter starter, Tuning tuning) throws InterruptedException {
         try (Cluster cluster = starter.start(folder.path(), progress)) {
             version = cluster.version();
-            if (!hasPossibleFault(cluster)) {
+            if (!clientServesWorkload(cluster) || !hasPossibleFault(cluster)) {
                 return;
+            }
+            try (var _ = new SlowStep("starting the client programs", progress)) {
+                cluster.clientSide().startFor(parameters.concurrency());
             }
             if (policy.has(Trait.MEASURES_PACE)) {
                 tune(cluster, tuning);
@@ -226,8 +243,9 @@ public final class TestRun {
             if (!clientIsRight(cluster)) {
                 return;
             }
-            try (HistoryWriter history = new HistoryWriter(folder.historyFile(), header(cluster))) {
-                interpret(cluster, history);
+            try (HistoryWriter history = new HistoryWriter(folder.historyFile(), header(cluster));
+                    var answers = new RawAnswers(folder.path())) {
+                interpret(cluster, event -> write(event, history, cluster.clientSide(), answers));
             }
         } catch (ClusterException e) {
             fail(String.valueOf(e.getMessage()));
@@ -248,15 +266,26 @@ public final class TestRun {
         }
     }
 
+    /** Fits the workload to a client program. Returns false if that is impossible. */
+    private boolean clientServesWorkload(Cluster cluster) {
+        Offer offer = cluster.clientSide().offer();
+        refusal = offer == null ? "" : offer.fit(workload);
+        if (!refusal.isEmpty()) {
+            fail(refusal);
+        }
+        return refusal.isEmpty();
+    }
+
     private void tune(Cluster cluster, Tuning tuning) throws InterruptedException, IOException {
         Pace pace;
         try (var _ = new SlowStep("measuring how long writes take", progress)) {
-            pace = Pace.measure(cluster);
+            pace = Pace.measure(cluster, workload.functions());
         }
         Tuned tuned = pace == null ? null : tuning.tune(pace);
         if (tuned != null) {
             parameters = tuned.parameters;
             workload = tuned.workload;
+            var _ = clientServesWorkload(cluster);
             folder.save("test.json", FileFormat.TEST, parameters);
         }
     }
@@ -370,7 +399,7 @@ public final class TestRun {
             result =
                     ClientSelfTest.run(
                             cluster,
-                            Set.copyOf(workload.functions()),
+                            Set.copyOf(Offer.neededBy(workload)),
                             parameters.operationTimeoutMillis() * 1_000_000,
                             recoveryNanos() / 2);
         }
@@ -410,7 +439,20 @@ public final class TestRun {
         }
     }
 
-    private void interpret(Cluster cluster, HistoryWriter history)
+    private static void write(
+            HistoryEvent event, HistoryWriter history, ClientSide clients, RawAnswers answers)
+            throws IOException {
+        history.append(event);
+        String raw =
+                event.type() == HistoryEvent.Type.INVOKE
+                        ? null
+                        : clients.takeRawAnswer(event.process());
+        if (raw != null) {
+            answers.add(event, raw);
+        }
+    }
+
+    private void interpret(Cluster cluster, Interpreter.EventLog history)
             throws InterruptedException, IOException {
         try (var nodes = new Witness(cluster, folder.path())) {
             witness = nodes;
@@ -419,13 +461,13 @@ public final class TestRun {
                 interpretAndCheck(cluster, history, nodes, model);
             } else {
                 // Transactions can be checked only after the run.
-                interpret(cluster, history::append, nodes, nodes::isBroken);
+                interpret(cluster, history, nodes, nodes::isBroken);
             }
         }
     }
 
     private void interpretAndCheck(
-            Cluster cluster, HistoryWriter history, Witness nodes, Model model)
+            Cluster cluster, Interpreter.EventLog history, Witness nodes, Model model)
             throws InterruptedException {
         var watch = new LiveWatch(model, progress);
         try (watch) {
@@ -542,6 +584,7 @@ public final class TestRun {
                                         selfTest,
                                         secondsToFirstOperation,
                                         checkSeconds));
+        keepRawAnswers(history, decision.checked());
         try {
             folder.save("results.json", FileFormat.RESULTS, results);
         } catch (IOException e) {
@@ -549,6 +592,25 @@ public final class TestRun {
         }
         writePage();
         return results;
+    }
+
+    /** Keeps only the raw answers that can explain a violation. */
+    private void keepRawAnswers(@Nullable History history, Verdict checked) {
+        if (!Files.exists(folder.path().resolve(RawAnswers.FILE))) {
+            return;
+        }
+        try {
+            RawAnswers.keepOnly(
+                    folder.path(),
+                    history != null && checked instanceof Verdict.Violation violation
+                            ? Counterexample.of(
+                                            violation.explanation(),
+                                            HistoryIndex.of(history, List.of()))
+                                    .withSources(history)
+                            : List.of());
+        } catch (IOException e) {
+            progress.accept(RawAnswers.FILE + " could not be written: " + e.getMessage());
+        }
     }
 
     private List<Judge> judges(List<Gate> gates, Budget budget) {

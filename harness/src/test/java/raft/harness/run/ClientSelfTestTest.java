@@ -6,7 +6,6 @@ import org.junit.jupiter.api.Test;
 
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
-import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 
 import java.util.HashMap;
@@ -99,6 +98,23 @@ final class ClientSelfTestTest {
     }
 
     @Test
+    void aCompareAndSetThatNeverSucceedsIsNoticed() throws Exception {
+        cluster.refusal = asked -> asked.f().equals("cas") ? "refused: bad path" : null;
+        assertThat(wrong()).startsWith("no cas succeeded").endsWith("bad path");
+    }
+
+    @Test
+    void workloadWithoutPlainWritesIsTestedToo() throws Exception {
+        cluster.refusal = asked -> asked.f().equals("release") ? "not-supported" : null;
+        cluster.answer = (asked, _) -> FakeCluster.operation(asked, Type.OK, asked.value(), null);
+        assertThat(ClientSelfTest.run(cluster, Set.of("release"), 1_000_000, 1_000_000_000).wrong())
+                .startsWith("no release succeeded");
+        assertThat(ClientSelfTest.run(cluster, Set.of("read", "cas"), 9_000_000, 1).events())
+                .extracting(event -> event.f())
+                .containsExactly("cas", "cas", "read", "read");
+    }
+
+    @Test
     void valuesMustComeBackAsTheyWereWritten() throws Exception {
         cluster.answer =
                 (asked, right) ->
@@ -120,17 +136,5 @@ final class ClientSelfTestTest {
 
     private static String refused(Invocation asked) {
         return "connection refused";
-    }
-
-    @Test
-    void otherWorkloadsAreNotTested() throws Exception {
-        assertThat(
-                        ClientSelfTest.run(
-                                        cluster, Set.of("enqueue", "dequeue"), 1, 15_000_000_000L)
-                                .wrong())
-                .isEmpty();
-        assertThat(cluster.asked).isEmpty();
-        Completion none = cluster.poll(1);
-        assertThat(none).isNull();
     }
 }

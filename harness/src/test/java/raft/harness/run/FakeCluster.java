@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
+import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
@@ -81,6 +82,7 @@ final class FakeCluster implements Cluster {
     /** Until this time, all nodes but the leader report that they are candidates. */
     long candidatesUntilNanos;
 
+    ClientSide clientSide = ClientSide.NONE;
     boolean mustRecover;
     boolean healedAll;
     boolean closed;
@@ -108,6 +110,11 @@ final class FakeCluster implements Cluster {
     @Override
     public long longestRestartMillis() {
         return longestRestartMillis;
+    }
+
+    @Override
+    public ClientSide clientSide() {
+        return clientSide;
     }
 
     @Override
