@@ -6,6 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import raft.harness.cluster.Offer;
 import raft.harness.files.NewerFormatException;
 import raft.shell.command.Crashes;
 import raft.shell.command.Dialect;
@@ -290,6 +291,7 @@ public final class Main implements Runnable {
                     // arrive here.
                     if (problem instanceof UsageException
                             || problem instanceof NewerFormatException
+                            || problem instanceof Offer.RefusedException
                             || problem instanceof CommandLine.TypeConversionException) {
                         complain(failing, String.valueOf(problem.getMessage()), sentence);
                         return ExitStatus.USAGE;
