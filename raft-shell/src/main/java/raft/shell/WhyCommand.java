@@ -25,6 +25,7 @@ import raft.harness.judge.Rules;
 import raft.harness.report.Counterexample;
 import raft.harness.report.Failure;
 import raft.harness.report.OperationsPicture;
+import raft.harness.report.RawAnswers;
 import raft.harness.report.RunFiles;
 import raft.harness.report.RunSummary;
 import raft.harness.report.ShortPath;
@@ -354,6 +355,7 @@ public final class WhyCommand implements Callable<Integer> {
         if (why != null && why.anomaly() != null) {
             object.put("anomaly", why.anomaly());
         }
+        object.put("answers", why == null ? List.of() : why.answers());
         object.put("reasons", files.texts("reasons"));
         object.put("situation", context.situation());
         object.put("surroundings", context.surroundings());
@@ -407,6 +409,7 @@ public final class WhyCommand implements Callable<Integer> {
         if (events.size() > EVENTS_SHOWN) {
             out.println("  … and " + (events.size() - EVENTS_SHOWN) + " more events");
         }
+        RawAnswers.lines(why.answers()).forEach(out::println);
         out.println();
     }
 
