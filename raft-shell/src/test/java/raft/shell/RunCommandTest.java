@@ -262,8 +262,34 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=lambda node, key, valu
     }
 
     @Test
+    void nightUsesOnlyWhatTheClientCanDo() throws IOException {
+        Path project = Files.createDirectory(folder.resolve("project"));
+        Files.writeString(project.resolve("store.py"), STORE.replace("if sys.argv[1:]", "if True"));
+        Files.writeString(project.resolve("start"), "python3 store.py");
+        assertThat(project.resolve("start").toFile().setExecutable(true)).isTrue();
+        // The client has a compare-and-set, but this store has none.
+        String store = " --run ./start --redis --nodes 1 --port 80 --workdir " + project;
+        String night = "nightly --rounds 1 --canary none --faults none --time-limit 1s" + store;
+        var commands = new Commands(folder.resolve("runs"));
+
+        Commands.Ended all = commands.run(night.split(" "));
+        assertThat(all.out()).as("%s", all).contains("1 of 1 combinations tested; 0 new failures");
+        assertThat(all.err()).containsPattern("Left out, .*cas-register.*versioned-register");
+
+        for (String command : List.of(night, "test" + store)) {
+            Commands.Ended named = commands.run((command + " --workload cas-register").split(" "));
+            assertThat(named.status()).as("%s", named).isEqualTo(254);
+            assertThat(named.err()).contains("the client has no operation 'cas'");
+        }
+    }
+
+    @Test
     void mistakesGetOneSentence() {
         assertThat(test("--run x --redis").err()).contains("--run needs --port");
+        assertThat(test("--run x --port 1 --redis --workload versioned-register").err())
+                .contains("no versions of keys");
+        assertThat(test("--system etcd --workload versioned-register").err())
+                .contains("no versions of keys");
         assertThat(test("--run x --port 1").err()).contains("needs --client");
         assertThat(test("--run x{idx} --port 1 --redis").err())
                 .contains("unknown placeholder {idx}");

@@ -42,13 +42,29 @@ public record NightOptions(
      * @param identity equal for two nights whose failures can be compared; "" for our own node
      * @param searches whether each test first tries many short simulated runs
      * @param leftOut the options that a test does not get, because it chooses them itself
+     * @param unserved the workloads that the night leaves out, because it cannot serve them
      */
     public record Tested(
-            List<String> arguments, String identity, boolean searches, List<String> leftOut) {
-        public static final Tested OWN_NODE = new Tested(List.of(), "", false, List.of());
+            List<String> arguments,
+            String identity,
+            boolean searches,
+            List<String> leftOut,
+            List<String> unserved) {
+        public static final Tested OWN_NODE =
+                new Tested(List.of(), "", false, List.of(), List.of());
 
         public Tested {
             leftOut = Objects.requireNonNullElse(leftOut, List.of());
+            unserved = Objects.requireNonNullElse(unserved, List.of());
+        }
+
+        /** Says which workloads the night leaves out, or returns "". */
+        public String unservedWords() {
+            return unserved.isEmpty()
+                    ? ""
+                    : "Left out, because the store or its client lacks their operations: "
+                            + String.join(", ", unserved)
+                            + ".";
         }
     }
 
@@ -143,6 +159,11 @@ public record NightOptions(
                 scoreMillis,
                 shard,
                 source,
-                new Tested(subject.arguments, "", subject.searches, subject.leftOut));
+                new Tested(
+                        subject.arguments,
+                        "",
+                        subject.searches,
+                        subject.leftOut,
+                        subject.unserved));
     }
 }

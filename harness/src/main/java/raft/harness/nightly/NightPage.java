@@ -97,6 +97,9 @@ public final class NightPage {
                             now, now.since().toString().substring(11, 16)));
         }
         summary.problems().forEach(this::notice);
+        if (!options.subject().unserved().isEmpty()) {
+            notice(options.subject().unservedWords());
+        }
         if (!summary.advice().isEmpty() && now == null) {
             notice(summary.advice());
         }

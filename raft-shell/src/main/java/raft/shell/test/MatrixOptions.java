@@ -8,6 +8,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import raft.checker.history.TxnStep;
+import raft.harness.cluster.Offer;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind.Family;
@@ -18,6 +20,7 @@ import raft.harness.run.Policy;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
+import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 import raft.shell.command.Candidates;
 import raft.shell.command.ClusterKind;
@@ -25,9 +28,11 @@ import raft.shell.command.DurationOption;
 import raft.shell.subject.SubjectOptions;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The options of {@code nightly} that say what is under test, and in which combinations. */
@@ -40,7 +45,7 @@ final class MatrixOptions {
             paramLabel = "WORKLOAD[:K=V]",
             completionCandidates = Candidates.WorkloadNames.class,
             description = "what clients do; K=V sets an option (default: all that are supported)")
-    private List<String> workloadLists = Workloads.names();
+    private List<String> workloadLists = List.of();
 
     @Option(
             names = "--faults",
@@ -93,6 +98,9 @@ final class MatrixOptions {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
+    /** What the user's client program can do, or null if that is unknown or there is none. */
+    private @Nullable Offer offer;
+
     /**
      * Returns what is under test.
      *
@@ -123,7 +131,12 @@ final class MatrixOptions {
                     .filter(option -> !isGiven(option))
                     .forEach(leftOut::add);
         }
-        return new NightOptions.Tested(arguments, subject.identity(), searches(subject), leftOut);
+        return new NightOptions.Tested(
+                arguments,
+                subject.identity(),
+                searches(subject),
+                leftOut,
+                asked().stream().filter(workload -> !whyNot(subject, workload).isEmpty()).toList());
     }
 
     /**
@@ -176,23 +189,59 @@ final class MatrixOptions {
                 .toList();
     }
 
+    /** Asks the user's client program what it can do, if there is one. Call it on valid options. */
+    void askClient(Subject subject, Path root, Consumer<String> progress) throws IOException {
+        if (subject.hasClientProgram()) {
+            List<String> functions =
+                    workloads(subject).stream()
+                            .flatMap(workload -> made(workload).functions().stream())
+                            .distinct()
+                            .toList();
+            offer = ClientSurvey.ask(subject, nodes.getFirst(), functions, root, progress);
+        }
+    }
+
     private List<String> workloads(Subject subject) {
         List<String> supported = new ArrayList<>();
-        for (String listed : workloads(String.join(",", workloadLists))) {
-            String workload = MaelstromOptions.workload(listed);
-            try {
-                var _ = Workloads.parse(workload);
-            } catch (IllegalArgumentException e) {
-                throw usage("--workload: " + e.getMessage());
-            }
-            String refusal = subject.whyNot(workload);
+        for (String workload : asked()) {
+            String refusal = whyNot(subject, workload);
             require(refusal.isEmpty() || !isGiven("--workload"), refusal);
             if (refusal.isEmpty()) {
                 supported.add(workload);
             }
         }
-        // A store without compare-and-set.
-        return supported.isEmpty() ? List.of("register:cas=off") : supported;
+        if (!supported.isEmpty()) {
+            return supported;
+        }
+        // A driver without compare-and-set.
+        String plain = "register:cas=off";
+        require(whyNot(subject, plain).isEmpty(), whyNot(subject, plain));
+        return List.of(plain);
+    }
+
+    /** Returns the workloads that the user has named, or else the usual ones. */
+    private List<String> asked() {
+        if (!isGiven("--workload")) {
+            return offer != null && offer.has(TxnStep.FUNCTION)
+                    ? Workloads.offered()
+                    : Workloads.names();
+        }
+        return workloads(String.join(",", workloadLists)).stream()
+                .map(MaelstromOptions::workload)
+                .toList();
+    }
+
+    private Workload made(String workload) {
+        try {
+            return Workloads.parse(workload).make(1, 1, 1);
+        } catch (IllegalArgumentException e) {
+            throw usage("--workload: " + e.getMessage());
+        }
+    }
+
+    private String whyNot(Subject subject, String name) {
+        Workload workload = made(name);
+        return offer == null ? subject.whyNot(name) : offer.fit(workload);
     }
 
     private List<String> faults(Subject subject) {

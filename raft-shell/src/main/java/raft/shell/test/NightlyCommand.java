@@ -163,13 +163,19 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!fromFile.isEmpty()) {
-            histories.err().println(fromFile);
-            histories.err().flush();
+            tell(fromFile);
         }
         if (!shards.isLocal()) {
             return shards.collect(histories.root(), sharedOptions(), this::merge);
         }
-        NightOptions options = options(combinations.subject(shards.image));
+        Subject subject = combinations.subject(shards.image);
+        // Show mistakes in the options before any node starts.
+        var _ = options(subject);
+        combinations.askClient(subject, histories.root(), this::tell);
+        NightOptions options = options(subject);
+        if (!options.subject().unserved().isEmpty()) {
+            tell(options.subject().unservedWords());
+        }
         // Ctrl-C interrupts the night and stops the running test. Results so far are kept.
         Thread hook = new Thread(this::stopAndWait, "stop");
         Runtime.getRuntime().addShutdownHook(hook);
@@ -192,6 +198,11 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
             ended.countDown();
             ShutdownHook.remove(hook);
         }
+    }
+
+    private void tell(String line) {
+        histories.err().println(line);
+        histories.err().flush();
     }
 
     private int merge(ShardFolders parts) throws IOException {
@@ -241,12 +252,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
 
         @Override
         public void begins(Path folder, boolean resumed) {
-            histories
-                    .err()
-                    .println(
-                            (resumed ? "Continuing the night in " : "Starting a night in ")
-                                    + folder);
-            histories.err().flush();
+            tell((resumed ? "Continuing the night in " : "Starting a night in ") + folder);
         }
 
         @Override
