@@ -23,10 +23,11 @@ class Traffic:
     def __init__(self, channel_to_lab: int) -> None:
         self._channel_to_lab = channel_to_lab
         self._had_way_out = False
-        self._has_started_program = False
+        self._has_started_program = not hasattr(sys, "addaudithook")  # Before Python 3.8, a start cannot be noticed.
         for name in ("sendto", "sendmsg", "connect", "connect_ex"):
             setattr(socket.socket, name, self._watching(getattr(socket.socket, name)))
-        sys.addaudithook(self._audit)
+        if not self._has_started_program:
+            sys.addaudithook(self._audit)
 
     def _watching(self, method: Callable[..., Any]) -> Callable[..., Any]:
         def watched(*arguments: Any) -> Any:
