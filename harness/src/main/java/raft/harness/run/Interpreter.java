@@ -501,23 +501,25 @@ public final class Interpreter {
             }
             vainWriteCount++;
         }
-        if (lacksCas(event)) {
-            workload.dropCas();
-        }
+        avoidUnsupportedCas(event);
         workload.completed(event);
         return event;
     }
 
     /**
-     * Returns whether a completion shows that the system has no compare-and-set. A cas of a missing
-     * key shows nothing, because Maelstrom's protocol cannot express it.
+     * Tells the workload about a compare-and-set that the system does not support. Maelstrom's
+     * protocol cannot express a cas of a missing key, so that says nothing about the others.
      */
-    private boolean lacksCas(HistoryEvent event) {
-        return event.f().equals("cas")
+    private void avoidUnsupportedCas(HistoryEvent event) {
+        if (event.f().equals("cas")
                 && Outcomes.Ending.NOT_SUPPORTED.isIn(event.error())
-                && event.value() instanceof Value.Seq(List<Value> pair)
-                && !(pair.getFirst() instanceof Value.Nil)
-                && record.decided("cas") == 0;
+                && event.value() instanceof Value.Seq(List<Value> pair)) {
+            if (pair.getFirst() instanceof Value.Nil) {
+                workload.writeFirstValues();
+            } else if (record.decided("cas") == 0) {
+                workload.dropCas();
+            }
+        }
     }
 
     // ---- Faults ----

@@ -73,6 +73,18 @@ final class OtherStoresTest {
     }
 
     @Test
+    void casRegisterWritesFirstValuesIfAMissingKeyCannotBeCompared() throws Exception {
+        cluster.refusal =
+                asked ->
+                        asked.value() instanceof Value.Seq(List<Value> pair)
+                                        && pair.getFirst() instanceof Value.Nil
+                                ? "not-supported"
+                                : null;
+
+        assertThat(run("cas-register", "none").verdict()).isEqualTo("valid");
+    }
+
+    @Test
     void theWorkloadCanLeaveCasOut() throws Exception {
         Results results = run("register:cas=off", "none");
 
