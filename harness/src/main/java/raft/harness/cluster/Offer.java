@@ -29,13 +29,22 @@ public record Offer(Set<String> operations) {
         operations = Set.copyOf(operations);
     }
 
-    /** Returns all that a client or a driver must serve for a workload. */
+    /** Returns all that a driver must serve for a workload. */
     public static List<String> neededBy(Workload workload) {
         List<String> needed = new ArrayList<>(workload.functions());
         if (workload.model().equals("versioned-register")) {
             needed.add(VERSIONS);
         }
         return needed;
+    }
+
+    /** Like {@link #neededBy}, for a client program. It can compare only a key that has a value. */
+    public static List<String> sentBy(Workload workload) {
+        List<String> sent = neededBy(workload);
+        if (sent.contains("cas") && !sent.contains("write")) {
+            sent.add("write");
+        }
+        return sent;
     }
 
     /** Names something that a workload needs, for a sentence about a store that lacks it. */
@@ -53,13 +62,10 @@ public record Offer(Set<String> operations) {
      * @return why the client still cannot serve the workload, or ""
      */
     public String fit(Workload workload) {
-        if (has("cas")) {
-            // The protocol has no compare-and-set for a key that does not exist.
-            workload.writeFirstValues();
-        } else {
+        if (!has("cas")) {
             workload.dropCas();
         }
-        return neededBy(workload).stream()
+        return sentBy(workload).stream()
                 .filter(needed -> !has(needed))
                 .findFirst()
                 .map(

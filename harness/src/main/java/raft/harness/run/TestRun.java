@@ -276,10 +276,17 @@ public final class TestRun {
         return refusal.isEmpty();
     }
 
+    /** Returns the operations that the run will send. */
+    private List<String> operations(Cluster cluster) {
+        return cluster.clientSide().offer() == null
+                ? Offer.neededBy(workload)
+                : Offer.sentBy(workload);
+    }
+
     private void tune(Cluster cluster, Tuning tuning) throws InterruptedException, IOException {
         Pace pace;
         try (var _ = new SlowStep("measuring how long writes take", progress)) {
-            pace = Pace.measure(cluster, workload.functions());
+            pace = Pace.measure(cluster, operations(cluster));
         }
         Tuned tuned = pace == null ? null : tuning.tune(pace);
         if (tuned != null) {
@@ -399,7 +406,7 @@ public final class TestRun {
             result =
                     ClientSelfTest.run(
                             cluster,
-                            Set.copyOf(Offer.neededBy(workload)),
+                            Set.copyOf(operations(cluster)),
                             parameters.operationTimeoutMillis() * 1_000_000,
                             recoveryNanos() / 2);
         }

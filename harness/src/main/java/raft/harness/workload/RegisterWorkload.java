@@ -126,9 +126,7 @@ public final class RegisterWorkload implements Workload {
         if (casPercent == 0) {
             return List.of("read", "write");
         }
-        return writes() || writesFirstValues
-                ? List.of("read", "write", "cas")
-                : List.of("read", "cas");
+        return writes() ? List.of("read", "write", "cas") : List.of("read", "cas");
     }
 
     /**

@@ -37,7 +37,8 @@ public interface Workload {
 
     /**
      * Asks a workload that has only compare-and-sets to give each key its first value with a write,
-     * because the system cannot compare a missing key. {@link #functions} shows the result.
+     * because the system cannot compare a missing key. These few writes are not among the {@link
+     * #functions}: in an outage, a key gets many of them in vain.
      */
     default void writeFirstValues() {}
 

@@ -8,7 +8,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.checker.Budget;
 import raft.checker.history.HistoryEvent.Type;
-import raft.checker.history.Value;
 import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Offer;
@@ -81,15 +80,11 @@ final class ClientProgramRunTest {
     }
 
     @Test
-    void casRegisterWorksAlthoughAMissingKeyCannotBeCompared() throws Exception {
-        cluster.refusal =
-                asked ->
-                        asked.value() instanceof Value.Seq(List<Value> pair)
-                                        && pair.getFirst() instanceof Value.Nil
-                                ? "not-supported"
-                                : null;
+    void selfTestOfCasRegisterCoversTheWritesOfFirstValues() throws Exception {
+        cluster.refusal = asked -> asked.f().equals("write") ? "refused" : null;
 
-        assertThat(run("cas-register", "read", "write", "cas").verdict()).isEqualTo("valid");
+        assertThat(run("cas-register", "read", "write", "cas").reasons().getFirst())
+                .contains("no write succeeded");
     }
 
     @Test
