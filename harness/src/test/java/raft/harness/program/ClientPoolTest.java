@@ -30,7 +30,7 @@ final class ClientPoolTest {
             """
             import json, sys, time
             print("started", file=sys.stderr, flush=True)
-            time.sleep(%d)
+            time.sleep(START)
             for line in sys.stdin:
                 message = json.loads(line)
                 body = message["body"]
@@ -44,7 +44,9 @@ final class ClientPoolTest {
 
     private ClientPool pool(int startSeconds, long initMillis) throws IOException {
         Path script =
-                Files.writeString(folder.resolve("client.py"), CLIENT.formatted(startSeconds));
+                Files.writeString(
+                        folder.resolve("client.py"),
+                        CLIENT.replace("START", String.valueOf(startSeconds)));
         return new ClientPool(
                 Python.program(script),
                 Map.of("n1", new InetSocketAddress(InetAddress.getLoopbackAddress(), 8000)),
