@@ -99,11 +99,12 @@ final class LostAppends {
         long millis = -1;
         for (Acknowledged one : acknowledged) {
             FinalList list = finalLists.get(one.append.key);
-            boolean isLost =
-                    list != null
-                            && one.answer.index() < list.sinceIndex
-                            && !list.elements.contains(one.append.element);
-            if (isLost && lostCount++ == 0) {
+            if (list == null
+                    || one.answer.index() >= list.sinceIndex
+                    || list.elements.contains(one.append.element)) {
+                continue;
+            }
+            if (lostCount++ == 0) {
                 first = words(one, list);
                 millis = startMillis + list.answer.timeNanos() / 1_000_000;
             }

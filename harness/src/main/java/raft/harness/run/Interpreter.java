@@ -272,7 +272,7 @@ public final class Interpreter {
                 record.beginFinalWrites(now());
                 // Each node gets its turn twice, even if all others let their clients wait.
                 long turnsNanos =
-                        2
+                        2L
                                 * serving.size()
                                 * options.operationTimeoutNanos
                                 * workload.retry().attempts;
