@@ -25,6 +25,8 @@ final class CyclePicture {
             Map.of(
                     Dependency.WRITE_WRITE.label(),
                     "appended before",
+                    Dependency.PROCESS.label(),
+                    "ran before",
                     Dependency.WRITE_READ.label(),
                     "was read by",
                     Dependency.READ_WRITE.label(),
