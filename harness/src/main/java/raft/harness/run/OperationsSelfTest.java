@@ -50,7 +50,22 @@ final class OperationsSelfTest {
         for (String f : ORDER) {
             if (needed.contains(f)) {
                 last = clients.untilDecided(f, () -> attempt(f)).value();
+                if (f.equals("write") && needed.contains(Offer.VERSIONS)) {
+                    requireVersion();
+                }
             }
+        }
+    }
+
+    private void requireVersion() throws WrongException {
+        if (!(last instanceof Value.Seq(List<Value> pair)
+                && pair.size() == 2
+                && pair.getFirst() instanceof Value.Int)) {
+            throw new WrongException(
+                    "a write returned "
+                            + last
+                            + " instead of a version and the value; use --workload register if the"
+                            + " store has no versions");
         }
     }
 

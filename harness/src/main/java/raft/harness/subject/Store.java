@@ -1,6 +1,7 @@
 package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.Offer;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.follow.FollowedCluster;
@@ -44,6 +45,15 @@ final class Store extends InContainers {
 
     @Override
     public String whyNot(String workload) {
+        // A user's driver may have versions without declaring them. The self-test finds that out.
+        return Subjects.whyNot(
+                driver.name(),
+                f -> driver.serves(f) || (f.equals(Offer.VERSIONS) && needsUserFiles()),
+                workload);
+    }
+
+    @Override
+    public String whyNotUnasked(String workload) {
         return Subjects.whyNot(driver.name(), driver::serves, workload);
     }
 

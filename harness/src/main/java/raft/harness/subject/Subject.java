@@ -41,6 +41,11 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
         return Subjects.whyNotOurNode(workload);
     }
 
+    /** Like {@link #whyNot}, for a workload that the user has not named. */
+    default String whyNotUnasked(String workload) {
+        return whyNot(workload);
+    }
+
     /**
      * Returns whether a client program talks to its nodes. Only a started cluster can then tell
      * which workloads the program serves, in {@link Cluster#clientSide}.

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
 import raft.harness.cluster.Invocation;
+import raft.harness.cluster.Offer;
 
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +32,16 @@ final class ClientSelfTestTest {
     void aCorrectClientPasses() throws Exception {
         assertThat(wrong()).isEmpty();
         assertThat(cluster.healed).hasSize(1);
+    }
+
+    @Test
+    void storeWithoutVersionsIsStoppedBeforeItCanBeAccused() throws Exception {
+        Set<String> needed = Set.of("read", "write", "cas", Offer.VERSIONS);
+        assertThat(ClientSelfTest.run(cluster, needed, 500_000_000, 15_000_000_000L).wrong())
+                .contains("instead of a version and the value");
+        cluster.executor = new MemoryStore()::apply;
+        assertThat(ClientSelfTest.run(cluster, needed, 500_000_000, 15_000_000_000L).wrong())
+                .isEmpty();
     }
 
     @Test

@@ -33,7 +33,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** The options of {@code nightly} that say what is under test, and in which combinations. */
 final class MatrixOptions {
@@ -126,10 +125,12 @@ final class MatrixOptions {
         ShellWords.add(arguments, "--concurrency", concurrency);
         List<String> leftOut =
                 new ArrayList<>(subject.nodes().isEmpty() ? List.of() : List.of("--nodes"));
-        if (subject.policy().has(Policy.Trait.MEASURES_PACE)) {
-            Stream.of("--rate", "--time-limit")
-                    .filter(option -> !isGiven(option))
-                    .forEach(leftOut::add);
+        // A test could miss a rate that it is given, although the user never asked for it.
+        if (!isGiven("--rate")) {
+            leftOut.add("--rate");
+        }
+        if (subject.policy().has(Policy.Trait.MEASURES_PACE) && !isGiven("--time-limit")) {
+            leftOut.add("--time-limit");
         }
         return new NightOptions.Tested(
                 arguments,
@@ -241,7 +242,10 @@ final class MatrixOptions {
 
     private String whyNot(Subject subject, String name) {
         Workload workload = made(name);
-        return offer == null ? subject.whyNot(name) : offer.fit(workload);
+        if (offer != null) {
+            return offer.fit(workload);
+        }
+        return isGiven("--workload") ? subject.whyNot(name) : subject.whyNotUnasked(name);
     }
 
     private List<String> faults(Subject subject) {
