@@ -1,5 +1,6 @@
 package raft.harness.sim.program;
 
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
@@ -308,22 +309,48 @@ public class StepCluster extends ProgramCluster implements Steppable {
     @Override
     public @Nullable Completion poll(long deadlineNanos) {
         while (completions.isEmpty() && brokenRules().isEmpty() && nextNanos() <= deadlineNanos) {
-            happen(agenda.removeFirst());
+            happen(takeNext());
         }
         Completion completion = completions.pollFirst();
         if (completion == null) {
             nowNanos = Math.max(nowNanos, deadlineNanos);
+            while (!agenda.isEmpty()
+                    && agenda.first().timeNanos() < nowNanos
+                    && isStale(agenda.first().what())) {
+                agenda.removeFirst();
+            }
         }
         return completion;
     }
 
-    /** Returns the time of the next event. Events that no longer have an effect are dropped. */
+    /**
+     * Returns the time of the next event that has an effect.
+     *
+     * <p>Asking must not change the run, because a replay asks at other moments than the original.
+     * So a message for a node that is down stays in the agenda until its time has passed: the node
+     * may restart before then.
+     */
     @Override
     public long nextNanos() {
-        while (!agenda.isEmpty() && isStale(agenda.first().what())) {
-            agenda.removeFirst();
+        for (Iterator<Event> events = agenda.iterator(); events.hasNext(); ) {
+            Event event = events.next();
+            if (!isStale(event.what())) {
+                return event.timeNanos();
+            }
+            if (!(event.what() instanceof Event.Delivery)) {
+                events.remove();
+            }
         }
-        return agenda.isEmpty() ? Long.MAX_VALUE : agenda.first().timeNanos();
+        return Long.MAX_VALUE;
+    }
+
+    /** Removes the next event that has an effect, and the stale ones before it. */
+    private Event takeNext() {
+        Event next = agenda.removeFirst();
+        while (isStale(next.what())) {
+            next = agenda.removeFirst();
+        }
+        return next;
     }
 
     private boolean isStale(Event.What what) {
@@ -404,7 +431,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         if (!brokenRules().isEmpty() || nextNanos() > deadlineNanos) {
             return null;
         }
-        Event next = agenda.removeFirst();
+        Event next = takeNext();
         Occurrence words = occurrence(next);
         happen(next);
         return words;
@@ -413,7 +440,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
     @Override
     public boolean runTo(long number) {
         while (eventCount < number && brokenRules().isEmpty() && nextNanos() < Long.MAX_VALUE) {
-            happen(agenda.removeFirst());
+            happen(takeNext());
         }
         return eventCount == number;
     }
