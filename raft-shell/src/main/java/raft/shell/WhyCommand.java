@@ -2,7 +2,6 @@ package raft.shell;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,9 +17,7 @@ import raft.checker.history.HistoryWriter;
 import raft.checker.history.Reading;
 import raft.checker.model.Isolation;
 import raft.checker.txn.Anomaly;
-import raft.harness.files.FileTools;
 import raft.harness.judge.Outcome;
-import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.report.Counterexample;
 import raft.harness.report.Failure;
@@ -28,19 +25,14 @@ import raft.harness.report.OperationsPicture;
 import raft.harness.report.RawAnswers;
 import raft.harness.report.RunFiles;
 import raft.harness.report.RunSummary;
-import raft.harness.report.ShortPath;
 import raft.harness.sim.CampaignFolder;
-import raft.harness.sim.ScenarioFile;
-import raft.harness.sim.travel.Story;
+import raft.harness.sim.NodeChoice;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
-import raft.shell.command.ExitStatus;
 import raft.shell.history.Histories;
 import raft.shell.history.HistoryCheck;
 import raft.shell.history.MeaningOptions;
-import raft.shell.live.Session;
-import raft.shell.repl.LineWords;
-import raft.shell.timetravel.StoryView;
+import raft.shell.live.UsageException;
 import raft.shell.view.TextLines;
 
 import tools.jackson.databind.JsonNode;
@@ -48,7 +40,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,7 +62,6 @@ import java.util.concurrent.Callable;
         footer = {"Examples:", "  ./raft why", "  ./raft why latest --save stale-read"})
 public final class WhyCommand implements Callable<Integer> {
     private static final int EVENTS_SHOWN = 40;
-    private static final int STORY_LINES = 8;
 
     /** Number of recent runs in which to look for a violation. */
     private static final int RUNS_SEARCHED = 500;
@@ -79,7 +69,9 @@ public final class WhyCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "RUN",
             arity = "0..1",
-            description = "a recorded run or a history file (default: the newest violation)")
+            description =
+                    "a recorded run, a history file, or a file from 'sim shrink' or 'save'"
+                            + " (default: the newest violation)")
     private @Nullable String run;
 
     @Option(
@@ -105,12 +97,38 @@ public final class WhyCommand implements Callable<Integer> {
                             + " PREFIX.md")
     private @Nullable String save;
 
+    @Option(
+            names = "--bin",
+            paramLabel = "PROGRAM",
+            description = "with a file to repeat: its program (default: the one that it names)")
+    private @Nullable String bin;
+
+    @Option(
+            names = "--bug",
+            paramLabel = "ID",
+            completionCandidates = Candidates.Bugs.class,
+            description = "with a file to repeat: its planted bug (default: the one that it names)")
+    private @Nullable String bug;
+
     @Mixin private MeaningOptions meaningOptions = new MeaningOptions();
 
     @Mixin private Histories histories = new Histories();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        WhyReplays replays = new WhyReplays(histories);
+        if (run != null && WhyReplays.isRepeatable(Path.of(run))) {
+            if (checksAgain() || save != null) {
+                throw new UsageException(
+                        run + " has no history to check again or to save; give only the file");
+            }
+            return replays.ofFile(Path.of(run), new NodeChoice(bin, bug));
+        }
+        if (bin != null || bug != null) {
+            throw new UsageException(
+                    "--bin and --bug need a file from 'sim shrink' or 'save'; a recorded run names"
+                            + " its own nodes");
+        }
         String name = run;
         if (name == null) {
             List<RunSummary> runs = histories.runs().newest(RUNS_SEARCHED).runs();
@@ -125,7 +143,7 @@ public final class WhyCommand implements Callable<Integer> {
                     && !checksAgain()
                     && save == null
                     && (newest == null || isNewer(searched, newest))) {
-                return explain(searched);
+                return replays.ofSearch(searched.failure());
             }
             name = newest == null ? "latest" : newest.name();
             if (newest != null && !histories.json() && !newest.equals(runs.getFirst())) {
@@ -190,7 +208,8 @@ public final class WhyCommand implements Callable<Integer> {
                                 || (!meaningOptions.isGiven()
                                         && (model == null
                                                 || model.equals(history.header().model())));
-                if (failures.getFirst().hasMoment() && (!isRecorded || !printStory(files))) {
+                if (failures.getFirst().hasMoment()
+                        && (!isRecorded || !replays.printStory(files))) {
                     printMessages(failures.getFirst().lastMessages(files, history));
                 }
                 printRepeat(files);
@@ -201,49 +220,6 @@ public final class WhyCommand implements Callable<Integer> {
 
     private static boolean isNewer(CampaignFolder.Newest searched, RunSummary recorded) {
         return RunFiles.started(searched.folder()).compareTo(recorded.started()) > 0;
-    }
-
-    /** Explains a failure of 'sim run' by repeating it, because no history was saved. */
-    private int explain(CampaignFolder.Newest found) {
-        CampaignFolder.Failure failure = found.failure();
-        if (histories.json()) {
-            Map<String, Object> object = new LinkedHashMap<>();
-            object.put("verdict", Outcome.VIOLATION.label());
-            object.put("explanation", failure.what());
-            object.put("rules", List.of(failure.rule()));
-            object.put("repeat", failure.repeat());
-            histories.out().println(JsonMapper.shared().writeValueAsString(object));
-            return Outcome.VIOLATION.exitStatus();
-        }
-        say("The newest violation is from 'sim run', seed " + failure.seed() + ". Repeating it:");
-        histories.out().println(failure.repeat());
-        histories.out().println();
-        List<String> words = LineWords.commands(failure.repeat()).getFirst();
-        int status;
-        try (Session there = new Session(histories.root(), line -> {})) {
-            // A search of an earlier release names the options of that release.
-            List<String> replay = new ArrayList<>(words.subList(1, words.size()));
-            if (failure.explain().isEmpty()) {
-                replay.add("--quiet");
-            }
-            status = Main.translated(there, replay).execute(histories.out(), histories.err());
-        }
-        if (status == ExitStatus.VALID && failure.showed().isFailureElsewhere()) {
-            histories.out().println();
-            say(
-                    failure.showed().notReproduced()
-                            + " The bug may still be there. The search found:");
-            say(failure.what());
-            return ExitStatus.UNKNOWN;
-        }
-        Rule rule = Rules.named(failure.rule());
-        String requirement = Rules.speaksForItself(rule) ? "" : rule.requirement();
-        // The repeated run may pass, because the user may have fixed the program in the meantime.
-        if (status == ExitStatus.VIOLATION && !requirement.isEmpty()) {
-            histories.out().println();
-            say(requirement);
-        }
-        return status;
     }
 
     /** Returns whether the run's verdict has other reasons than the answers in its history. */
@@ -425,44 +401,6 @@ public final class WhyCommand implements Callable<Integer> {
             messages.forEach(
                     line -> TextLines.wrap("  ", line, histories.width()).forEach(out::println));
         }
-    }
-
-    /**
-     * Repeats a simulated run up to the violation, and tells how it came about.
-     *
-     * @return false if the run cannot be repeated
-     */
-    private boolean printStory(RunFiles files) throws IOException, InterruptedException {
-        Path scenario = files.folder().resolve(ScenarioFile.NAME);
-        // Another simulation would tell the story of another run.
-        if (!Files.exists(scenario) || !ScenarioFile.showed(scenario).isRepeatable()) {
-            return false;
-        }
-        // Loading a run records it again, so use a temporary folder.
-        Path folder = Files.createTempDirectory("raft-why");
-        try (Session there = new Session(folder, line -> {})) {
-            if (!run(there, "load", scenario.toString()) || !run(there, "goto", "violation")) {
-                return false;
-            }
-            List<Story.Line> story =
-                    there.cluster().travel(travel -> Story.ofViolation(travel, STORY_LINES));
-            histories.out().println();
-            histories.out().println("How it came about, newest first:");
-            StoryView.lines(story, histories.width()).forEach(histories.out()::println);
-            histories.out().println();
-            say("To explore this run, start './raft' and type:");
-            histories.out().println("  load " + ShortPath.argument(files.folder()));
-            return true;
-        } finally {
-            FileTools.deleteTree(folder);
-        }
-    }
-
-    private static boolean run(Session there, String... words) {
-        CommandLine verbs = Verbs.commandLine(there, words[0]);
-        verbs.setOut(new PrintWriter(Writer.nullWriter()));
-        verbs.setErr(new PrintWriter(Writer.nullWriter()));
-        return verbs.execute(words) == ExitStatus.VALID;
     }
 
     private void printRepeat(RunFiles files) {

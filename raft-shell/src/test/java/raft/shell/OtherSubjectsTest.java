@@ -12,9 +12,9 @@ import raft.harness.cluster.NodeStatus;
 import raft.harness.follow.FollowedCluster;
 import raft.harness.follow.Playhead;
 import raft.harness.follow.RunningRun;
-import raft.harness.judge.Judgment;
 import raft.harness.nightly.NightFolder;
 import raft.harness.run.PlantedBug;
+import raft.harness.sim.NodeChoice;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.Showed;
@@ -97,9 +97,10 @@ final class OtherSubjectsTest {
         NodeCode code =
                 Simulated.code(
                         bug.isEmpty() ? null : PlantedBug.named(bug.substring(6)), LabFiles.HERE);
-        Judgment replayed = SimRun.run(ScenarioFile.read(file), code, null).judgment();
-        assertThat(replayed.isViolation()).isEqualTo(!bug.isEmpty());
-        assertThat(Showed.of(replayed)).isEqualTo(ScenarioFile.showed(file));
+        SimRun.Result replayed = SimRun.run(ScenarioFile.read(file), code, null);
+        assertThat(replayed.failed()).isEqualTo(!bug.isEmpty());
+        NodeChoice nodes = new NodeChoice(null, bug.isEmpty() ? null : bug.substring(6));
+        assertThat(Showed.of(replayed, nodes)).isEqualTo(ScenarioFile.showed(file));
     }
 
     private CommandRun inProject(String name, String... words) throws IOException {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.files.FileFormat;
+import raft.harness.files.NewerFormatException;
 import raft.harness.files.UserJson;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
@@ -12,6 +13,7 @@ import raft.harness.judge.Rules;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
 
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
@@ -50,6 +52,9 @@ public final class CampaignFolder {
     private static final JsonMapper PRETTY =
             JSON.rebuild().enable(SerializationFeature.INDENT_OUTPUT).build();
 
+    /** Number of recent searches in which to look for the original run of a seed. */
+    private static final int SEARCHES_COMPARED = 20;
+
     private final Path path;
 
     /**
@@ -72,6 +77,11 @@ public final class CampaignFolder {
             Shard shard,
             String commit,
             String java) {
+        private boolean fit(Scenario scenario, NodeChoice nodes) {
+            return scenario.runNanos() == workSeconds * 1_000_000_000L
+                    && nodes.equals(new NodeChoice(program, plant));
+        }
+
         private Parameters withShard(Shard other) {
             return new Parameters(
                     fromSeed, count, workSeconds, plant, workload, program, other, commit, java);
@@ -104,7 +114,7 @@ public final class CampaignFolder {
         }
 
         public Showed showed() {
-            return new Showed(simulation, Outcome.VIOLATION.label(), rule);
+            return new Showed(simulation, Outcome.VIOLATION.label(), rule, digest, null);
         }
     }
 
@@ -203,19 +213,49 @@ public final class CampaignFolder {
      * @param root the folder of all runs
      */
     public static @Nullable Newest newestFailure(Path root) throws IOException {
-        Path searches = root.resolve("sim-seeds");
-        if (!Files.isDirectory(searches)) {
-            return null;
-        }
-        try (Stream<Path> folders = Files.list(searches)) {
-            for (Path folder : folders.sorted(Comparator.reverseOrder()).toList()) {
-                List<Failure> failures = new CampaignFolder(folder).failures();
-                if (!failures.isEmpty()) {
-                    return new Newest(folder, failures.getLast());
-                }
+        for (CampaignFolder search : newestFirst(root)) {
+            List<Failure> failures = search.failures();
+            if (!failures.isEmpty()) {
+                return new Newest(search.path, failures.getLast());
             }
         }
         return null;
+    }
+
+    /**
+     * Returns what the newest search of this simulation found for a seed, or {@link Showed#NOTHING}
+     * if the seed failed in no recent search with the same options.
+     *
+     * @param root the folder of all runs
+     * @param words see {@link Failure#scenario}
+     */
+    public static Showed showed(Path root, Scenario scenario, String words, NodeChoice nodes)
+            throws IOException {
+        for (CampaignFolder search : newestFirst(root).stream().limit(SEARCHES_COMPARED).toList()) {
+            try {
+                for (Failure failure : search.failures()) {
+                    if (failure.seed == scenario.options().seed()
+                            && failure.scenario.equals(words)
+                            && failure.showed().isRepeatable()
+                            && search.parameters().fit(scenario, nodes)) {
+                        return failure.showed();
+                    }
+                }
+            } catch (IOException | JacksonException | NewerFormatException e) {
+                // An unfinished or unreadable search must not prevent the replay of a seed.
+            }
+        }
+        return Showed.NOTHING;
+    }
+
+    private static List<CampaignFolder> newestFirst(Path root) throws IOException {
+        Path searches = root.resolve("sim-seeds");
+        if (!Files.isDirectory(searches)) {
+            return List.of();
+        }
+        try (Stream<Path> folders = Files.list(searches)) {
+            return folders.sorted(Comparator.reverseOrder()).map(CampaignFolder::new).toList();
+        }
     }
 
     public Path path() {

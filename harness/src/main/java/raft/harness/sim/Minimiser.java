@@ -10,7 +10,7 @@ import raft.harness.judge.Rule;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -28,17 +28,20 @@ public final class Minimiser {
     private final Rule rule;
     private final boolean afterRun;
     private final long deadlineNanos;
-    private final Consumer<Scenario> progress;
+    private final BiConsumer<Scenario, SimRun.Result> progress;
 
     /**
      * @param failure the original failure. The minimised run must break the same rule. If the
      *     original broke a safety rule before the final liveness check, the minimised run must too,
      *     because the shell cannot step through that check.
      * @param seconds maximum real time to spend
-     * @param progress receives each smaller scenario that still fails
+     * @param progress receives each smaller scenario that still fails, and its result
      */
     public Minimiser(
-            NodeCode code, SimRun.Result failure, int seconds, Consumer<Scenario> progress) {
+            NodeCode code,
+            SimRun.Result failure,
+            int seconds,
+            BiConsumer<Scenario, SimRun.Result> progress) {
         this.code = code;
         this.rule = failure.judgment().rule();
         this.afterRun = failure.afterRun();
@@ -88,23 +91,20 @@ public final class Minimiser {
     }
 
     private boolean fails(Scenario scenario) {
-        boolean fails = breaksTheRule(scenario);
-        if (fails) {
-            progress.accept(scenario);
-        }
-        return fails;
-    }
-
-    private boolean breaksTheRule(Scenario scenario) {
-
+        SimRun.Result result;
         try {
-            SimRun.Result result = SimRun.run(scenario, code, null);
-            return result.failed()
-                    && result.judgment().rule().equals(rule)
-                    && (afterRun || !result.afterRun());
+            result = SimRun.run(scenario, code, null);
         } catch (RuntimeException e) {
             return false;
         }
+        boolean fails =
+                result.failed()
+                        && result.judgment().rule().equals(rule)
+                        && (afterRun || !result.afterRun());
+        if (fails) {
+            progress.accept(scenario, result);
+        }
+        return fails;
     }
 
     private Scenario attempt(Scenario now, @Nullable Scenario smaller) {

@@ -11,14 +11,15 @@ import java.time.Duration;
  * @param scenario the run to show: the saved one, or a similar one that fails
  * @param note what the user must know about it, or ""
  * @param doubtful whether the run passes, but that says nothing about the saved failure
+ * @param original what the saved run showed
  */
-public record Reproduction(Scenario scenario, String note, boolean doubtful) {
+public record Reproduction(Scenario scenario, String note, boolean doubtful, Showed original) {
     private static final int SEEDS_MAX = 300;
     private static final Duration SEARCH = Duration.ofSeconds(10);
 
     public static Reproduction of(Scenario saved, Showed showed, NodeCode code) {
         if (!showed.isFailureElsewhere() || SimRun.run(saved, code, null).failed()) {
-            return new Reproduction(saved, "", false);
+            return new Reproduction(saved, "", false, showed);
         }
         long endNanos = System.nanoTime() + SEARCH.toNanos();
         int tried = 0;
@@ -32,7 +33,8 @@ public record Reproduction(Scenario scenario, String note, boolean doubtful) {
                                 + " The same scenario fails with the nearby seed "
                                 + seed
                                 + ", so that run is used.",
-                        false);
+                        false,
+                        showed);
             }
         } while (tried < SEEDS_MAX && System.nanoTime() - endNanos < 0);
         return new Reproduction(
@@ -42,7 +44,16 @@ public record Reproduction(Scenario scenario, String note, boolean doubtful) {
                         + tried
                         + " nearby seeds pass too, but the bug may still be there; 'sim run'"
                         + " searches further.",
-                true);
+                true,
+                showed);
+    }
+
+    /**
+     * Returns what the user must know about a run of {@link #scenario}, or "" if it is the saved
+     * run or a first one.
+     */
+    public String note(SimRun.Result replay, NodeChoice nodes) {
+        return note.isEmpty() ? original.difference(replay, nodes) : note;
     }
 
     /** Returns the verdict for the user, given the verdict on {@link #scenario}. */

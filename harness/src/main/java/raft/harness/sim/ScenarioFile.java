@@ -10,6 +10,9 @@ import raft.harness.files.UserJson;
 import raft.harness.judge.Outcome;
 import raft.kv.KeyValueStore;
 
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
@@ -82,6 +85,35 @@ public final class ScenarioFile {
         Files.writeString(file, JSON.writeValueAsString(document) + "\n");
     }
 
+    /** Returns whether the file looks like a scenario. It may still be damaged. */
+    public static boolean isOne(Path file) {
+        return hasField(file, "runNanos");
+    }
+
+    /**
+     * Returns whether a file begins with a JSON object that has this field. The file may be a huge
+     * history, so it is not read into memory.
+     */
+    public static boolean hasField(Path file, String name) {
+        if (!Files.isRegularFile(file)) {
+            return false;
+        }
+        try (JsonParser parser = JSON.createParser(Files.newInputStream(file))) {
+            if (parser.nextToken() == JsonToken.START_OBJECT) {
+                while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
+                    if (parser.currentName().equals(name)) {
+                        return true;
+                    }
+                    parser.nextToken();
+                    parser.skipChildren();
+                }
+            }
+            return false;
+        } catch (IOException | JacksonException e) {
+            return false;
+        }
+    }
+
     /**
      * Reads a scenario.
      *
@@ -133,10 +165,17 @@ public final class ScenarioFile {
         JsonNode tree = UserJson.read(file, "a scenario").tree();
         if (FileFormat.of(tree) > OLDEST) {
             JsonNode showed = tree.path("showed");
+            JsonNode nodes = showed.path("nodes");
             return new Showed(
                     showed.path("simulation").asString(""),
                     showed.path("verdict").asString(""),
-                    showed.path("rule").asString(""));
+                    showed.path("rule").asString(""),
+                    showed.path("digest").stringValue(null),
+                    nodes.isObject()
+                            ? new NodeChoice(
+                                    nodes.path("bin").stringValue(null),
+                                    nodes.path("bug").stringValue(null))
+                            : null);
         }
         Path results = file.resolveSibling("results.json");
         String verdict = Outcome.VIOLATION.label();
@@ -147,7 +186,7 @@ public final class ScenarioFile {
                             .path("verdict")
                             .asString(verdict);
         }
-        return new Showed("", verdict, "");
+        return new Showed("", verdict, "", null, null);
     }
 
     /** Adds the options that older files lack, with values that keep their runs the same. */

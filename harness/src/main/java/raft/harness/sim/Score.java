@@ -193,7 +193,7 @@ public final class Score {
                 Scenario small =
                         minimiseSeconds == 0
                                 ? null
-                                : new Minimiser(code, result, minimiseSeconds, _ -> {})
+                                : new Minimiser(code, result, minimiseSeconds, (_, _) -> {})
                                         .minimise(Scenario.ofSeed(count, RUN_MILLIS));
                 return line(bug, result, count, simulated, seconds, small);
             }

@@ -1,7 +1,9 @@
 package raft.harness.sim;
 
-import raft.harness.judge.Judgment;
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.judge.Outcome;
+import raft.harness.judge.Rules;
 
 /**
  * What a scenario showed when it was saved.
@@ -10,17 +12,50 @@ import raft.harness.judge.Outcome;
  *     that is unknown
  * @param verdict {@link Outcome#label}
  * @param rule the rule that was broken, or ""
+ * @param digest fingerprint of all events in hexadecimal, or null if that is unknown
+ * @param nodes what was tested, or null if that is unknown
  */
-public record Showed(String simulation, String verdict, String rule) {
+public record Showed(
+        String simulation,
+        String verdict,
+        String rule,
+        @Nullable String digest,
+        @Nullable NodeChoice nodes) {
     /** Stands for the simulation if the program ran in real time. */
     public static final String REAL_TIME = "none";
 
     /** For a scenario that has not run yet. */
-    public static final Showed NOTHING = new Showed("", "", "");
+    public static final Showed NOTHING = new Showed("", "", "", null, null);
 
     /** Returns the result of a run of this simulation. */
-    public static Showed of(Judgment judgment) {
-        return new Showed(Simulation.name(), judgment.outcome().label(), judgment.rule().name());
+    public static Showed of(SimRun.Result result, NodeChoice nodes) {
+        return new Showed(
+                Simulation.name(),
+                result.judgment().outcome().label(),
+                result.judgment().rule().name(),
+                Long.toHexString(result.digest()),
+                nodes);
+    }
+
+    /**
+     * Compares a replay with the saved run.
+     *
+     * @param used the nodes of the replay
+     * @return one sentence with cause and remedy; "" if the runs are the same, or if there is no
+     *     {@link #digest}
+     */
+    public String difference(SimRun.Result replay, NodeChoice used) {
+        // The digest of our own node's run does not cover the answers to clients.
+        boolean lostFailure = Rules.named(rule).isOfHistory() && !replay.failed();
+        if (digest == null || (digest.equals(Long.toHexString(replay.digest())) && !lostFailure)) {
+            return "";
+        }
+        if (nodes != null && !nodes.equals(used)) {
+            return Divergence.ofOtherNodes(nodes);
+        }
+        return isRepeatable()
+                ? Divergence.ofChange(used.bin() != null)
+                : Divergence.ofOtherSimulation();
     }
 
     /** Returns whether the scenario gives the same events here, if the nodes are the same. */

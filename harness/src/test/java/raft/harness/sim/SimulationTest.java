@@ -137,7 +137,9 @@ final class SimulationTest {
         Scenario scenario = Scenario.ofSeed(1, 60_000);
         SimRun.Result first = SimRun.run(scenario, code, null);
         List<Scenario> steps = new ArrayList<>();
-        Scenario small = new Minimiser(code, first, 5, steps::add).minimise(scenario);
+        Scenario small =
+                new Minimiser(code, first, 5, (smaller, _) -> steps.add(smaller))
+                        .minimise(scenario);
         assertThat(steps).endsWith(small);
         assertThat(small.plan().faults().size()).isLessThan(scenario.plan().faults().size());
         Path file = folder.resolve("scenario.json");

@@ -21,6 +21,7 @@ import raft.harness.run.PlanFile;
 import raft.harness.run.Policy;
 import raft.harness.run.TestRun;
 import raft.harness.sim.CampaignFolder;
+import raft.harness.sim.NodeChoice;
 import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.Showed;
 import raft.harness.sim.SimOptions;
@@ -127,7 +128,7 @@ final class OneTest {
                             progress,
                             () -> stop.isRequested() || isOver.getAsBoolean());
             if (hasScenario) {
-                keepScenario(results, simulation);
+                keepScenario(results, simulation, stop.isRequested() || isOver.getAsBoolean());
             }
             return results;
         } catch (IOException e) {
@@ -190,7 +191,11 @@ final class OneTest {
         }
     }
 
-    private void keepScenario(Results results, SimOptions simulation) throws IOException {
+    /**
+     * @param wasStopped whether the run may have ended before its time, which no replay does
+     */
+    private void keepScenario(Results results, SimOptions simulation, boolean wasStopped)
+            throws IOException {
         Path folder = Path.of(results.run());
         if (!programs.isGiven() && started instanceof SimulatedCluster simulated) {
             CampaignFolder.keep(simulated.coverage(), folder);
@@ -210,7 +215,11 @@ final class OneTest {
                 new Showed(
                         subject.isVirtual() ? Simulation.name() : Showed.REAL_TIME,
                         results.verdict(),
-                        rule));
+                        rule,
+                        !wasStopped && started instanceof SimulatedCluster simulated
+                                ? Long.toHexString(simulated.digest())
+                                : null,
+                        new NodeChoice(subject.choice().bin(), subject.choice().bug())));
     }
 
     private Parameters parameters() {

@@ -4,8 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
-import raft.harness.files.ShellWords;
 import raft.harness.report.RunFiles;
+import raft.harness.sim.NodeChoice;
+import raft.harness.sim.Scenario;
 import raft.harness.sim.program.ProgramRuns;
 import raft.harness.subject.Programs;
 import raft.shell.live.UsageException;
@@ -69,6 +70,16 @@ public final class ProgramOptions {
         return workload;
     }
 
+    /** Returns this option together with the value of --bug. */
+    public NodeChoice with(@Nullable String bug) {
+        return new NodeChoice(given(), bug);
+    }
+
+    /** Describes a scenario. For a user's program, leaves out the settings of our own node. */
+    public String words(Scenario scenario) {
+        return isGiven() ? ProgramRuns.words(scenario) : scenario.words();
+    }
+
     /** Returns the value of --bin, or null. */
     public @Nullable String given() {
         return bin == null ? null : bin.toString();
@@ -104,7 +115,7 @@ public final class ProgramOptions {
 
     /** Returns " --bin PROGRAM", or "" if the program is null. */
     public static String words(@Nullable String program) {
-        return program == null ? "" : " --bin " + ShellWords.quoted(program);
+        return new NodeChoice(program, null).words();
     }
 
     /**

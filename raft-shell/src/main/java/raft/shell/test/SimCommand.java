@@ -16,7 +16,10 @@ import raft.checker.history.HistoryEvent;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.run.PlantedBug;
+import raft.harness.sim.CampaignFolder;
+import raft.harness.sim.Divergence;
 import raft.harness.sim.Minimiser;
+import raft.harness.sim.NodeChoice;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.Reproduction;
 import raft.harness.sim.Scenario;
@@ -24,12 +27,14 @@ import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.Score;
 import raft.harness.sim.SelfCheck;
 import raft.harness.sim.Showed;
+import raft.harness.sim.Shrunk;
 import raft.harness.sim.SimRun;
 import raft.harness.sim.SimulatedCluster;
 import raft.harness.sim.program.ProgramRuns;
 import raft.harness.sim.travel.Journey;
 import raft.harness.sim.travel.JourneyFile;
 import raft.harness.sim.travel.Moment;
+import raft.harness.sim.travel.OtherRunException;
 import raft.harness.sim.travel.Recorded;
 import raft.harness.sim.travel.Reenactment;
 import raft.harness.sim.travel.Story;
@@ -51,7 +56,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -144,10 +148,6 @@ public final class SimCommand implements Runnable {
         }
     }
 
-    static String bugWords(@Nullable String bug) {
-        return bug == null ? "" : " --bug " + ShellWords.quoted(bug);
-    }
-
     public static void print(PrintWriter out, String line) {
         out.println(line);
         out.flush();
@@ -229,16 +229,16 @@ public final class SimCommand implements Runnable {
                     : SimCommand.scenario(spec, what, seconds * 1000L, workload);
         }
 
-        /** Returns the run to show. Says so if it is not the saved one, or proves nothing. */
-        Reproduction reproduce(Scenario scenario, NodeCode code, PrintWriter out)
-                throws IOException {
-            Reproduction found =
-                    Reproduction.of(
-                            scenario,
-                            isSeed() ? Showed.NOTHING : ScenarioFile.showed(Path.of(what)),
-                            code);
-            note(out, found.note());
-            return found;
+        /** Returns what the original run showed: that of the file, or of a recent search. */
+        Showed original(Scenario scenario) throws IOException {
+            return isSeed()
+                    ? CampaignFolder.showed(
+                            Home.histories(), scenario, programs.words(scenario), nodeChoice())
+                    : ScenarioFile.showed(Path.of(what));
+        }
+
+        NodeChoice nodeChoice() {
+            return programs.with(bug);
         }
 
         private boolean isSeed() {
@@ -260,7 +260,7 @@ public final class SimCommand implements Runnable {
          * Returns {@code --bug} and {@code --bin}, if given, for a command that repeats the run.
          */
         String words() {
-            return bugWords(bug) + programs.words();
+            return nodeChoice().words();
         }
     }
 
@@ -286,6 +286,21 @@ public final class SimCommand implements Runnable {
         @SuppressWarnings("NullAway.Init") // picocli sets it
         private CommandSpec spec;
 
+        /** The run that 'why' asks about; null for the command itself. */
+        private @Nullable Showed asked;
+
+        private boolean wasOtherRun;
+
+        /** Makes this command explain only the given run, and no other that the replay gives. */
+        public void explainOnly(Showed original) {
+            asked = original;
+        }
+
+        /** Returns whether the replay was not the run of {@link #explainOnly}. */
+        public boolean wasOtherRun() {
+            return wasOtherRun;
+        }
+
         @Override
         public Integer call() throws IOException, InterruptedException {
             PrintWriter out = spec.commandLine().getOut();
@@ -294,7 +309,7 @@ public final class SimCommand implements Runnable {
                 return journey(JourneyFile.read(Path.of(chosen.what)), out);
             }
             Scenario scenario = chosen.scenario(spec);
-            print(out, chosen.programs.isGiven() ? ProgramRuns.words(scenario) : scenario.words());
+            print(out, chosen.programs.words(scenario));
             NodeCode code = chosen.code(spec);
             if (check) {
                 String difference = SelfCheck.check(scenario, code);
@@ -308,11 +323,22 @@ public final class SimCommand implements Runnable {
                     return ExitStatus.VALID;
                 }
             }
-            Reproduction found = chosen.reproduce(scenario, code, out);
+            Reproduction found =
+                    asked != null && asked.digest() != null
+                            ? new Reproduction(scenario, "", false, asked)
+                            : Reproduction.of(scenario, chosen.original(scenario), code);
             if (events) {
-                return verdict(out, found, SimRun.run(found.scenario(), code, told(out)));
+                SimRun.Result result = SimRun.run(found.scenario(), code, told(out));
+                note(out, found.note(result, chosen.nodeChoice()));
+                return verdict(out, found, result);
             }
             Recorded run = Recorded.of(found.scenario(), code);
+            String note = found.note(run.result(), chosen.nodeChoice());
+            note(out, note);
+            wasOtherRun = asked != null && !note.isEmpty();
+            if (wasOtherRun && run.result().failed()) {
+                return ExitStatus.VIOLATION;
+            }
             int status = verdict(out, found, run.result());
             if (run.result().failed() && run.isSeenToFail()) {
                 explain(out, found.scenario(), run, code);
@@ -369,9 +395,13 @@ public final class SimCommand implements Runnable {
                 }
             }
             print(out, "");
-            print(out, "How it came about, newest first:");
-            StoryView.lines(Story.ofViolation(run, code, untilNanos, STORY_LINES), width)
-                    .forEach(line -> print(out, line));
+            try {
+                List<Story.Line> story = Story.ofViolation(run, code, untilNanos, STORY_LINES);
+                print(out, "How it came about, newest first:");
+                StoryView.lines(story, width).forEach(line -> print(out, line));
+            } catch (OtherRunException e) {
+                note(out, String.valueOf(e.getMessage()));
+            }
         }
 
         /** Repeats a session that was saved in the shell. */
@@ -417,9 +447,10 @@ public final class SimCommand implements Runnable {
                     same
                             ? "the replay matches the recording up to event #" + saved.eventCount()
                             : "the replay does NOT match the recording up to event #"
-                                    + saved.eventCount()
-                                    + ": the node or the simulation"
-                                    + " has changed");
+                                    + saved.eventCount());
+            if (!result.same()) {
+                note(out, Divergence.ofSession(chosen.programs.isGiven()));
+            }
             if (!result.judgment().words().isEmpty()) {
                 print(out, result.judgment().words());
             }
@@ -476,16 +507,16 @@ public final class SimCommand implements Runnable {
             }
             chosen.useNodesOfItsRun(out);
             NodeCode code = chosen.code(spec);
-            Reproduction found = chosen.reproduce(chosen.scenario(spec), code, out);
+            Scenario given = chosen.scenario(spec);
+            Reproduction found = Reproduction.of(given, chosen.original(given), code);
             Scenario scenario = found.scenario();
             SimRun.Result first = SimRun.run(scenario, code, null);
+            note(out, found.note(first, chosen.nodeChoice()));
             if (!first.failed()) {
                 print(out, "this run does not fail, so there is nothing to shrink");
                 return found.outcome(Outcome.VALID).exitStatus();
             }
             Files.createDirectories(file.toAbsolutePath().getParent());
-            Showed showed = Showed.of(first.judgment());
-            ScenarioFile.write(file, scenario, showed);
             print(
                     spec.commandLine().getErr(),
                     "shrinking for up to "
@@ -493,12 +524,9 @@ public final class SimCommand implements Runnable {
                             + " s; "
                             + file
                             + " holds the smallest run so far");
-            Scenario small =
-                    new Minimiser(code, first, budget, smaller -> save(smaller, showed))
-                            .minimise(scenario);
-
-            String difference = SelfCheck.check(ScenarioFile.read(file), code);
-            SimRun.Result last = SimRun.run(small, code, null);
+            Shrunk small = Shrunk.of(scenario, first, code, chosen.nodeChoice(), budget, file);
+            String difference = small.difference();
+            SimRun.Result last = small.result();
             print(
                     out,
                     "broken rule: "
@@ -507,7 +535,7 @@ public final class SimCommand implements Runnable {
                             + first.eventCount()
                             + " -> "
                             + last.eventCount());
-            print(out, Minimiser.size(scenario) + " -> " + Minimiser.size(small));
+            print(out, Minimiser.size(scenario) + " -> " + Minimiser.size(small.scenario()));
             print(out, last.judgment().words());
             print(
                     out,
@@ -516,15 +544,6 @@ public final class SimCommand implements Runnable {
                             : "a second run gave other events: " + difference);
             print(out, "Repeat it: " + ShellWords.lab("sim replay ") + file + chosen.words());
             return ExitStatus.VIOLATION;
-        }
-
-        /** Saves each smaller scenario, so that Ctrl-C loses nothing. */
-        private void save(Scenario smaller, Showed showed) {
-            try {
-                ScenarioFile.write(file, smaller, showed);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
         }
     }
 

@@ -22,9 +22,7 @@ import raft.harness.sim.Coverage;
 import raft.harness.sim.Minimiser;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.Scenario;
-import raft.harness.sim.ScenarioFile;
-import raft.harness.sim.SelfCheck;
-import raft.harness.sim.Showed;
+import raft.harness.sim.Shrunk;
 import raft.harness.sim.SimRun;
 import raft.harness.sim.Simulation;
 import raft.harness.sim.program.ProgramRuns;
@@ -170,7 +168,7 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
     private String fromFile = "";
     private int failureCount;
 
-    private final TreeMap<String, Long> firstSeedOfRule = new TreeMap<>();
+    private final TreeMap<String, CampaignFolder.Failure> firstOfRule = new TreeMap<>();
 
     @Override
     public void tookOptions(String line) {
@@ -271,7 +269,8 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
             programs.setDefault(parameters.program());
         }
         merged.failures().forEach(failure -> print(failure, parameters));
-        for (long seed : firstSeeds()) {
+        for (CampaignFolder.Failure failure : firstFailures()) {
+            long seed = failure.seed();
             Path file = merged.folder().scenario(seed);
             if (Files.exists(file)) {
                 print("seed " + seed + " shrunk:");
@@ -298,11 +297,6 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
         return SimCommand.scenario(seed, seconds * 1000L, workload);
     }
 
-    /** Describes a scenario. For a user's program, leaves out the settings of our own node. */
-    private String words(Scenario scenario) {
-        return runs == null ? scenario.words() : ProgramRuns.words(scenario);
-    }
-
     private CampaignFolder.Parameters parameters() {
         return new CampaignFolder.Parameters(
                 firstSeed,
@@ -318,7 +312,7 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
 
     /** Returns the command-line options that select the planted bug or the program. */
     private String options() {
-        return SimCommand.bugWords(bug) + programs.words();
+        return programs.with(bug).words();
     }
 
     private String workloadWords() {
@@ -335,7 +329,7 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
         CampaignFolder.Failure failure =
                 new CampaignFolder.Failure(
                         seed,
-                        words(scenario(seed)),
+                        programs.words(scenario(seed)),
                         result.judgment().rule().name(),
                         result.judgment().words(),
                         Long.toHexString(result.digest()),
@@ -371,7 +365,10 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
         print("  explain it: " + failure.explain());
         // A run in which the simulator itself failed cannot be shrunk.
         if (!Rules.named(failure.rule()).equals(Rules.SIMULATOR)) {
-            firstSeedOfRule.merge(failure.rule(), failure.seed(), Math::min);
+            firstOfRule.merge(
+                    failure.rule(),
+                    failure,
+                    (one, other) -> one.seed() <= other.seed() ? one : other);
         }
     }
 
@@ -394,9 +391,9 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
         }
     }
 
-    /** Returns the seeds to shrink: the first that broke each rule, for up to three rules. */
-    private List<Long> firstSeeds() {
-        return firstSeedOfRule.values().stream().limit(SHRUNK_MAX).toList();
+    /** Returns the failures to shrink: the first of each rule, for up to three rules. */
+    private List<CampaignFolder.Failure> firstFailures() {
+        return firstOfRule.values().stream().limit(SHRUNK_MAX).toList();
     }
 
     /** Returns the time for shrinking each failure. */
@@ -409,24 +406,29 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
         if (shrinkSeconds() == 0) {
             return;
         }
-        for (long seed : firstSeeds()) {
+        for (CampaignFolder.Failure found : firstFailures()) {
+            long seed = found.seed();
             Scenario scenario = scenario(seed);
             SimRun.Result failure = SimRun.run(scenario, code, null);
+            String other = found.showed().difference(failure, programs.with(bug));
+            if (!other.isEmpty()) {
+                print("seed " + seed + " was not shrunk. " + other);
+                continue;
+            }
             SimCommand.print(
                     spec.commandLine().getErr(),
                     "shrinking seed " + seed + " for up to " + shrinkSeconds() + " s");
-            Scenario small =
-                    new Minimiser(code, failure, shrinkSeconds(), _ -> {}).minimise(scenario);
             Path file = folder.scenario(seed);
-            ScenarioFile.write(file, small, Showed.of(failure.judgment()));
-            String difference = SelfCheck.check(ScenarioFile.read(file), code);
+            Shrunk small =
+                    Shrunk.of(scenario, failure, code, programs.with(bug), shrinkSeconds(), file);
+            String difference = small.difference();
             print(
                     "seed "
                             + seed
                             + " shrunk: "
                             + Minimiser.size(scenario)
                             + " -> "
-                            + Minimiser.size(small));
+                            + Minimiser.size(small.scenario()));
             print(
                     "  ./raft sim replay "
                             + ShortPath.argument(file)

@@ -13,10 +13,13 @@ import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
 import raft.harness.report.RunList;
 import raft.harness.run.PlantedBug;
+import raft.harness.sim.CampaignFolder;
+import raft.harness.sim.Divergence;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.Reproduction;
 import raft.harness.sim.Scenario;
 import raft.harness.sim.ScenarioFile;
+import raft.harness.sim.Showed;
 import raft.harness.sim.SimOptions;
 import raft.harness.sim.program.ProgramRuns;
 import raft.harness.sim.travel.Decision;
@@ -205,8 +208,7 @@ public final class LoadCommand extends Verb {
             Recorded recorded =
                     Session.canCheck(scenario.workload()) ? Recorded.of(scenario, code) : null;
             if (recorded != null && recorded.isSeenToFail()) {
-                return begin(
-                        new Reproduction(scenario, "", false), recorded, code, Long.toString(seed));
+                return begin(ofSearch(scenario), recorded, code, Long.toString(seed));
             }
         }
         sayOrTell("none", "no failure in " + SEEDS_MAX + " seeds");
@@ -215,8 +217,20 @@ public final class LoadCommand extends Verb {
 
     private int recorded(Scenario scenario, String words) throws IOException {
         NodeCode code = code(bug);
-        return begin(
-                new Reproduction(scenario, "", false), Recorded.of(scenario, code), code, words);
+        return begin(ofSearch(scenario), Recorded.of(scenario, code), code, words);
+    }
+
+    /**
+     * Returns the run of a seed. Its original is the failure of a recent search, if there is one.
+     */
+    private Reproduction ofSearch(Scenario scenario) throws IOException {
+        Showed original =
+                CampaignFolder.showed(
+                        session().histories(),
+                        scenario,
+                        programs.words(scenario),
+                        programs.with(bug));
+        return new Reproduction(scenario, "", false, original);
     }
 
     private int saved(Path file, String words) throws IOException {
@@ -230,9 +244,8 @@ public final class LoadCommand extends Verb {
             throws IOException {
         LiveCluster up =
                 take(
-                        code,
+                        ear -> new Travel(code, run, ear),
                         run.options(),
-                        run.decisions(),
                         Isolation.named(found.scenario().makeWorkload().model()),
                         new Session.Origin(
                                 "load "
@@ -247,6 +260,7 @@ public final class LoadCommand extends Verb {
                                 bug,
                                 programs.given()));
         Judgment judgment = run.result().judgment();
+        String note = found.note(run.result(), programs.with(bug));
         int status = found.outcome(Outcome.VALID).exitStatus();
         if (isJson()) {
             Map<String, Object> object = new LinkedHashMap<>();
@@ -261,8 +275,9 @@ public final class LoadCommand extends Verb {
                             : judgment.rule().finder());
             object.put("rule", judgment.rule().name());
             object.put("what", judgment.words());
-            if (!found.note().isEmpty()) {
-                object.put("note", found.note());
+            object.put("digest", Long.toHexString(run.result().digest()));
+            if (!note.isEmpty()) {
+                object.put("note", note);
             }
             json(object);
             return status;
@@ -280,8 +295,8 @@ public final class LoadCommand extends Verb {
                                 + " events in "
                                 + seconds(run.endNanos()),
                         width()));
-        if (!found.note().isEmpty()) {
-            say(TextLines.wrap("", found.note(), width()));
+        if (!note.isEmpty()) {
+            say(TextLines.wrap("", note, width()));
         }
         if (judgment.outcome() == Outcome.VALID) {
             say(paint().good("no failure was found in this run"));
@@ -347,9 +362,8 @@ public final class LoadCommand extends Verb {
         Journey journey = repeated.journey();
         LiveCluster up =
                 take(
-                        code,
+                        ear -> new Travel(code, journey.options(), journey.decisions(), ear),
                         journey.options(),
-                        journey.decisions(),
                         null,
                         new Session.Origin(
                                 "load " + file + programs.words(), bugId, programs.given()));
@@ -367,7 +381,8 @@ public final class LoadCommand extends Verb {
                                 ? ". " + repeated.note()
                                 : same
                                         ? ", where it was saved"
-                                        : ", but the events differ from the saved run"));
+                                        : ", but the events differ from the saved run. "
+                                                + Divergence.ofSession(programs.isGiven())));
         return same && repeated.lost().isEmpty() ? 0 : 2;
     }
 
@@ -383,9 +398,8 @@ public final class LoadCommand extends Verb {
      * @param level what the run's transactions must keep; null for the shell's usual model
      */
     private LiveCluster take(
-            NodeCode code,
+            LiveCluster.Maker maker,
             SimOptions options,
-            List<Decision> decisions,
             @Nullable Isolation level,
             Session.Origin origin)
             throws IOException {
@@ -397,7 +411,7 @@ public final class LoadCommand extends Verb {
                         origin,
                         (folder, header) ->
                                 new LiveCluster(
-                                        ear -> new Travel(code, options, decisions, ear),
+                                        maker,
                                         folder,
                                         level == null
                                                 ? header

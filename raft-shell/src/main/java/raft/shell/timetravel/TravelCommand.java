@@ -174,6 +174,7 @@ public abstract class TravelCommand extends Verb {
         object.put("event", travel.eventCount());
         object.put("seconds", travel.nowNanos() / 1e9);
         object.put("broken", broken(travel.brokenRules()));
+        object.put("digest", Long.toHexString(travel.digest()));
         return object;
     }
 

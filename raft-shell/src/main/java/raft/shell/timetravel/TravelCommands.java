@@ -91,12 +91,6 @@ public final class TravelCommands {
                 "  goto 1.5s"
             })
     public static class Goto extends TravelCommand {
-        /**
-         * How far 'goto violation' searches past the current time or past the last scheduled
-         * request or fault, whichever is later.
-         */
-        private static final long AFTER_NANOS = 1_000_000_000;
-
         @Parameters(
                 index = "0",
                 paramLabel = "violation|EVENT|TIME",
@@ -138,17 +132,7 @@ public final class TravelCommands {
 
         private int violation() throws InterruptedException {
             LiveCluster up = cluster();
-            boolean broken =
-                    up.travel(
-                            travel -> {
-                                long end =
-                                        AFTER_NANOS
-                                                + Math.max(
-                                                        travel.scriptEndNanos(), travel.nowNanos());
-                                travel.goTo(0);
-                                return travel.run(() -> !travel.brokenRules().isEmpty(), end);
-                            });
-            if (broken) {
+            if (up.travel(Travel::goToBrokenRule)) {
                 here();
                 tellBroken();
                 Moment moment = up.travel(travel -> travel.moment(travel.eventCount()));

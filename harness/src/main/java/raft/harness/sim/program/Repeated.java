@@ -40,21 +40,32 @@ final class Repeated implements StepNode {
     }
 
     private Answer seen(Answer answer) {
-        String text =
-                answer.messages().stream().map(Message::line).collect(Collectors.joining("\n"));
+        String text = text(answer);
         lineCount++;
         if (!compares) {
             answers.add(text);
             return answer;
         }
-        String before = lineCount <= answers.size() ? answers.get(lineCount - 1) : text;
+        return lineCount <= answers.size()
+                ? compared(lineCount, answers.get(lineCount - 1), answer)
+                : answer;
+    }
+
+    /** Returns the messages of an answer, one per line. */
+    static String text(Answer answer) {
+        return answer.messages().stream().map(Message::line).collect(Collectors.joining("\n"));
+    }
+
+    /** Returns the answer if it equals the earlier one, otherwise an answer that is a problem. */
+    static Answer compared(int line, String before, Answer answer) {
+        String text = text(answer);
         int difference = Arrays.mismatch(before.toCharArray(), text.toCharArray());
         return difference < 0
                 ? answer
                 : new Answer(
                         List.of(),
                         ProgramRuns.DIFFERENTLY
-                                + lineCount
+                                + line
                                 + " differently the second time: a clock, its own random numbers,"
                                 + " or the order of a hash map may be the cause. First: "
                                 + around(difference, before)

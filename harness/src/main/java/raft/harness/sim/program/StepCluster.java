@@ -1,6 +1,5 @@
 package raft.harness.sim.program;
 
-import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
@@ -18,6 +17,7 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -15,7 +15,8 @@ import java.util.function.Supplier;
  * <p>Going back creates a new cluster, which replays the run. As long as a node receives the same
  * input lines as before, it gives the remembered answers. When a line differs or no answer is left,
  * a real process takes over. A process of an earlier cluster is reused if it has handled exactly
- * the replayed lines. Otherwise a new process starts and first receives those lines.
+ * the replayed lines. Otherwise a new process starts and first receives those lines. If it answers
+ * them differently, its next answer is that problem.
  */
 final class StepMemory {
     private enum Kind {
@@ -63,6 +64,9 @@ final class StepMemory {
         private int at;
         private @Nullable StepNode process;
 
+        /** Set if {@link #process} is in another state than the remembered answers say. */
+        private @Nullable Answer difference;
+
         Remembered(String name, Supplier<StepNode> processes, List<Entry> known) {
             this.name = name;
             this.processes = processes;
@@ -81,6 +85,9 @@ final class StepMemory {
                 }
             }
             StepNode running = process();
+            if (difference != null && (kind == Kind.START || kind == Kind.LINE)) {
+                return difference;
+            }
             Entry entry = new Entry(kind, line, perform(running, kind, line));
             synchronized (StepMemory.this) {
                 entries.add(entry);
@@ -97,13 +104,30 @@ final class StepMemory {
                 running = unpark();
                 if (running == null) {
                     running = processes.get();
-                    for (Entry entry : entries) {
-                        perform(running, entry.kind, entry.line);
-                    }
+                    catchUp(running);
                 }
                 process = running;
             }
             return running;
+        }
+
+        private void catchUp(StepNode fresh) {
+            int lineCount = 0;
+            for (Entry entry : entries) {
+                Answer again = perform(fresh, entry.kind, entry.line);
+                if (entry.kind == Kind.START || entry.kind == Kind.LINE) {
+                    lineCount++;
+                    // A kill in the middle of a step can cut the answer off anywhere.
+                    if (entry.answer.problem().isEmpty()) {
+                        Answer compared =
+                                Repeated.compared(lineCount, Repeated.text(entry.answer), again);
+                        if (!compared.problem().isEmpty()) {
+                            difference = compared;
+                            return;
+                        }
+                    }
+                }
+            }
         }
 
         @SuppressWarnings("ReferenceEquality") // Equal entries may belong to different runs.
@@ -170,7 +194,9 @@ final class StepMemory {
             synchronized (StepMemory.this) {
                 openCount--;
                 StepNode running = process;
-                if (running != null) {
+                if (running != null && difference != null) {
+                    running.close();
+                } else if (running != null) {
                     Parked before = parked.put(name, new Parked(running, entries.getLast()));
                     if (before != null) {
                         before.process.close();

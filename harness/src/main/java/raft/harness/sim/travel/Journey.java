@@ -52,9 +52,6 @@ public record Journey(
         Map<Integer, HistoryEvent.Type> answers) {
     private static final Budget BUDGET = new Budget(Duration.ofSeconds(20), 256L << 20);
 
-    /** How long a replay continues after the last decision. */
-    private static final long AFTERWARDS_NANOS = 1_000_000_000;
-
     public Journey {
         decisions = List.copyOf(decisions);
     }
@@ -105,7 +102,7 @@ public record Journey(
             // One step may run several events, so the loop can overshoot eventCount.
             boolean same =
                     reached && travel.eventCount() == eventCount && travel.digest() == digest;
-            long until = travel.lastDecisionNanos() + AFTERWARDS_NANOS;
+            long until = travel.lastDecisionNanos() + Travel.AFTERWARDS_NANOS;
             while (travel.nextNanos() <= until) {
                 Moment moment = travel.step();
                 if (moment == null) {

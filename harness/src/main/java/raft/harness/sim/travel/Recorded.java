@@ -15,7 +15,9 @@ import raft.harness.sim.SimulatedCluster;
 import raft.harness.sim.travel.Decision.Act;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A recording of a whole simulated run. It lists every request to the cluster, with its time.
@@ -28,6 +30,7 @@ import java.util.List;
  * @param digest fingerprint of all events up to that time
  * @param eventCount number of events up to that time
  * @param endedEarly whether the run stopped because a rule broke
+ * @param digests fingerprints of the run so far, by event number; only some events have one
  */
 public record Recorded(
         SimOptions options,
@@ -36,9 +39,18 @@ public record Recorded(
         long digest,
         long eventCount,
         SimRun.Result result,
-        boolean endedEarly) {
+        boolean endedEarly,
+        Map<Long, Long> digests) {
     public Recorded {
         decisions = List.copyOf(decisions);
+        digests = Map.copyOf(digests);
+    }
+
+    /** Returns whether a replay differs from this run, as far as its newest event shows. */
+    boolean contradicts(SimulatedCluster replay) {
+        Long expected = digests.get(replay.eventCount());
+        return (expected != null && expected != replay.digest())
+                || (replay.eventCount() < eventCount && !replay.brokenRules().isEmpty());
     }
 
     /**
@@ -62,19 +74,22 @@ public record Recorded(
                 written.endNanos < 0 ? written.digest() : written.endDigest,
                 written.endNanos < 0 ? written.eventCount() : written.endEvents,
                 result,
-                written.endNanos < 0);
+                written.endNanos < 0,
+                written.digests);
     }
 
     /** Passes every call on to the cluster, and records the requests. */
     private static final class Scribe implements SimulatedCluster {
         private final SimulatedCluster inner;
         private final List<Decision> decisions = new ArrayList<>();
+        private final Map<Long, Long> digests = new HashMap<>();
         private long endNanos = -1;
         private long endDigest;
         private long endEvents;
 
         Scribe(SimulatedCluster inner) {
             this.inner = inner;
+            digests.put(inner.eventCount(), inner.digest());
         }
 
         private void write(Act act) {
@@ -123,7 +138,10 @@ public record Recorded(
 
         @Override
         public @Nullable Completion poll(long deadlineNanos) throws InterruptedException {
-            return inner.poll(deadlineNanos);
+            Completion completion = inner.poll(deadlineNanos);
+            // A decision can change the digest too, so the first one after an event counts.
+            digests.putIfAbsent(inner.eventCount(), inner.digest());
+            return completion;
         }
 
         @Override

@@ -103,10 +103,10 @@ public final class Story {
      *
      * @param code the code that the run used
      * @param untilNanos virtual time at which to stop if no rule has broken by then
+     * @throws OtherRunException if the replay has other events
      */
     public static List<Line> ofViolation(Recorded run, NodeCode code, long untilNanos, int most) {
-        try (Travel travel =
-                new Travel(code, run.options(), run.decisions(), Travel.Listener.NONE)) {
+        try (Travel travel = new Travel(code, run, Travel.Listener.NONE)) {
             travel.run(() -> !travel.brokenRules().isEmpty(), untilNanos);
             return ofViolation(travel, most);
         }

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -47,6 +48,9 @@ import java.util.function.BooleanSupplier;
  *
  * <p>If the user goes back and makes a new decision, the user's later decisions are discarded.
  * Those of the loaded run remain.
+ *
+ * <p>Each replay is compared with its original: the loaded run until the user changes something,
+ * and this cluster's own past after going back. A difference is an {@link OtherRunException}.
  *
  * <p>Not thread-safe. A background thread prepares the second simulation, but never touches the
  * current one.
@@ -100,9 +104,24 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         void changed(Moment moment);
     }
 
+    /** How long a replay continues after the last decision, if its end is not known. */
+    static final long AFTERWARDS_NANOS = 1_000_000_000;
+
     private final NodeCode code;
     private final SimOptions options;
     private final Listener listener;
+
+    /** The loaded run, or null if there is none. */
+    private final @Nullable Recorded original;
+
+    /** Whether a decision in the past was made by hand, so that the loaded run no longer counts. */
+    private boolean changed;
+
+    /** The event at which this cluster was seen to differ from the loaded run, or -1. */
+    private long leftOriginalAt = -1;
+
+    /** The digest after each event, by its number. */
+    private final List<Long> digests = new ArrayList<>();
 
     private Steppable world;
     private final List<Moment> moments = new ArrayList<>();
@@ -164,14 +183,30 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     /**
      * Creates a cluster at time 0.
      *
-     * @param script decisions of a loaded run; empty if only the user makes decisions
+     * @param script decisions of a saved session; empty if only the user makes decisions
      */
     public Travel(NodeCode code, SimOptions options, List<Decision> script, Listener listener) {
+        this(code, options, script, null, listener);
+    }
+
+    /** Creates a cluster at time 0 of a recorded run. */
+    public Travel(NodeCode code, Recorded original, Listener listener) {
+        this(code, original.options(), original.decisions(), original, listener);
+    }
+
+    private Travel(
+            NodeCode code,
+            SimOptions options,
+            List<Decision> script,
+            @Nullable Recorded original,
+            Listener listener) {
+        this.original = original;
         this.code = code;
         this.options = options;
         this.listener = listener;
         this.future = new ArrayDeque<>(script);
         this.world = start();
+        digests.add(world.digest());
         look();
     }
 
@@ -261,6 +296,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
      * advances the clock to the deadline and returns false.
      */
     private boolean advance(long deadlineNanos) {
+        requireOriginal();
         if (!world.brokenRules().isEmpty()) {
             return false;
         }
@@ -292,19 +328,20 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
     private void takeUp() {
         Decision next = future.removeFirst();
         moveClock(next.timeNanos());
-        if (diverged
+        if ((diverged || original == null)
                 && next.act() instanceof Act.Invoke(Invocation request)
                 && isWaiting(request.process())) {
             past.add(next);
-            told.add(new Told.Decided(world.eventCount(), next, true, true));
+            told.add(new Told.Decided(world.eventCount(), next, diverged, true));
         } else {
             carryOut(next);
         }
     }
 
     /**
-     * Returns whether a client still waits for an answer. After a change by hand, an answer can
-     * come later than in the loaded run. The client skips its requests until then.
+     * Returns whether a client still waits for an answer. After a change by hand or of the nodes'
+     * code, an answer can come later than in the loaded run. The client skips its requests until
+     * then.
      */
     private boolean isWaiting(long process) {
         for (Told each : told.reversed()) {
@@ -349,11 +386,22 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         List<Change> changes = look();
         Moment moment = new Moment(world.eventCount(), happened, changes);
         moments.add(moment);
+        digests.add(world.digest());
+        if (original != null && !changed && original.contradicts(world)) {
+            leftOriginalAt = world.eventCount();
+        }
+        requireOriginal();
         if (!changes.isEmpty()) {
             listener.changed(moment);
             told.add(new Told.Changed(moment));
         }
         pollWorld(Long.MIN_VALUE);
+    }
+
+    private void requireOriginal() {
+        if (leftOriginalAt >= 0) {
+            throw new OtherRunException(leftOriginalAt);
+        }
     }
 
     /** Returns what changed in the nodes since the last call. */
@@ -417,6 +465,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
                 decision.act() instanceof Act.Hasten(long sequence) ? pending(sequence) : null;
         boolean done = carryOut(world, decision.act());
         if (done) {
+            changed |= decision.byHand();
             past.add(decision);
             told.add(new Told.Decided(before, decision, diverged, false));
         }
@@ -499,6 +548,31 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
             end = Math.max(end, decision.timeNanos());
         }
         return end;
+    }
+
+    /** Returns the loaded run, or null if there is none. */
+    public @Nullable Recorded original() {
+        return original;
+    }
+
+    /**
+     * Runs from the start until a rule breaks. An unchanged loaded run stops where it ended
+     * originally. Any other run stops a second after the current time or the last scheduled
+     * decision, whichever is later.
+     *
+     * @return whether a rule is broken
+     */
+    public boolean goToBrokenRule() {
+        Recorded run = original;
+        boolean isOriginal = run != null && byHand().isEmpty() && eventCount() <= run.eventCount();
+        long untilNanos = AFTERWARDS_NANOS + Math.max(scriptEndNanos(), nowNanos());
+        goTo(0);
+        if (run != null && isOriginal) {
+            run(() -> future.isEmpty() && eventCount() >= run.eventCount(), run.endNanos());
+        } else {
+            run(() -> !brokenRules().isEmpty(), untilNanos);
+        }
+        return !brokenRules().isEmpty();
     }
 
     /** Like {@link #lastDecisionNanos}, but ignores the user's past decisions. */
@@ -599,6 +673,10 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         List<Told> before = told.stream().takeWhile(each -> isBefore(each, number)).toList();
         List<Told.Decided> taken = decided(before);
         Steppable earlier = worldAt(number, taken);
+        if (earlier.digest() != digests.get((int) number)) {
+            earlier.close();
+            throw new OtherRunException(number);
+        }
         List<Decision> all = decisions();
         world.close();
         world = earlier;
@@ -606,7 +684,10 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         past.clear();
         taken.forEach(each -> past.add(each.decision));
         future = new ArrayDeque<>(all.subList(taken.size(), all.size()));
+        changed = past.stream().anyMatch(Decision::byHand);
+        leftOriginalAt = number < leftOriginalAt ? -1 : leftOriginalAt;
         moments.subList((int) number, moments.size()).clear();
+        digests.subList((int) number + 1, digests.size()).clear();
         told.clear();
         told.addAll(before);
         views.clear();
@@ -632,7 +713,12 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
             goOn(fresh, -1, number, taken);
             return fresh;
         }
-        Steppable there = near.world.join();
+        Steppable there;
+        try {
+            there = near.world.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof OtherRunException other ? other : e;
+        }
         goOn(there, near.event, number, taken);
         return there;
     }
@@ -651,8 +737,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
             }
         }
         if (!world.runTo(number)) {
-            throw new IllegalStateException(
-                    "the replay reached event " + world.eventCount() + " instead of " + number);
+            throw new OtherRunException(world.eventCount());
         }
         drain(world, Long.MIN_VALUE);
     }
@@ -706,7 +791,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
             drain(world, nanos);
         }
         if (!there || world.eventCount() != afterEvent || !carryOut(world, decision.act())) {
-            throw new IllegalStateException("the replay diverged before " + decision);
+            throw new OtherRunException(world.eventCount());
         }
     }
 

@@ -1,0 +1,224 @@
+package raft.shell;
+
+import picocli.CommandLine;
+
+import raft.harness.files.FileTools;
+import raft.harness.files.ShellWords;
+import raft.harness.judge.Outcome;
+import raft.harness.judge.Rules;
+import raft.harness.report.RunFiles;
+import raft.harness.report.ShortPath;
+import raft.harness.sim.CampaignFolder;
+import raft.harness.sim.NodeChoice;
+import raft.harness.sim.ScenarioFile;
+import raft.harness.sim.Showed;
+import raft.harness.sim.travel.JourneyFile;
+import raft.harness.sim.travel.Recorded;
+import raft.harness.sim.travel.Story;
+import raft.harness.sim.travel.Travel;
+import raft.shell.command.ExitStatus;
+import raft.shell.history.Histories;
+import raft.shell.live.Session;
+import raft.shell.repl.LineWords;
+import raft.shell.test.SimCommand;
+import raft.shell.timetravel.StoryView;
+import raft.shell.view.TextLines;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The part of {@code ./raft why} that repeats a simulated run. It tells what led to a violation
+ * only if the replay has the digest of the original.
+ */
+final class WhyReplays {
+    private static final int STORY_LINES = 8;
+
+    private final Histories histories;
+
+    /** The exit status of 'sim replay', and whether its run differed from the original. */
+    private record Replayed(int status, boolean wasOtherRun) {}
+
+    WhyReplays(Histories histories) {
+        this.histories = histories;
+    }
+
+    /** Explains a failure of 'sim run', which saves no history. */
+    int ofSearch(CampaignFolder.Failure failure) {
+        Showed original = failure.showed();
+        if (histories.json()) {
+            return printJson(original, failure.what(), failure.repeat());
+        }
+        say("The newest violation is from 'sim run', seed " + failure.seed() + ". Repeating it:");
+        histories.out().println(failure.repeat());
+        histories.out().println();
+        // A search of an earlier release names the options of that release.
+        Replayed replayed =
+                replay(
+                        failure.repeat() + (failure.explain().isEmpty() ? " --quiet" : ""),
+                        original);
+        if (replayed.wasOtherRun) {
+            histories.out().println();
+            say("The search found:");
+            say(failure.what());
+        }
+        return conclude(replayed, original, failure.repeat());
+    }
+
+    /** Returns whether {@link #ofFile} can explain this file. */
+    static boolean isRepeatable(Path file) {
+        return ScenarioFile.isOne(file)
+                || (ScenarioFile.hasField(file, "decisions") && JourneyFile.isOne(file));
+    }
+
+    /**
+     * Explains a scenario or a saved session.
+     *
+     * @param given the user's options; without any, the file names the nodes
+     */
+    int ofFile(Path file, NodeChoice given) throws IOException {
+        Showed original = ScenarioFile.isOne(file) ? ScenarioFile.showed(file) : Showed.NOTHING;
+        NodeChoice nodes =
+                given.words().isEmpty()
+                        ? Objects.requireNonNullElse(original.nodes(), given)
+                        : given;
+        String repeat =
+                ShellWords.lab("sim replay ") + ShellWords.quoted(file.toString()) + nodes.words();
+        if (histories.json()) {
+            return printJson(original, requirement(original), repeat);
+        }
+        say("Repeating the saved run:");
+        histories.out().println(repeat);
+        histories.out().println();
+        return conclude(replay(repeat, original), original, repeat);
+    }
+
+    private static String requirement(Showed original) {
+        return original.rule().isEmpty() ? "" : Rules.named(original.rule()).requirement();
+    }
+
+    private int printJson(Showed original, String explanation, String repeat) {
+        Outcome verdict =
+                original.verdict().isEmpty() ? Outcome.UNKNOWN : Outcome.of(original.verdict());
+        Map<String, Object> object = new LinkedHashMap<>();
+        object.put("verdict", verdict.label());
+        object.put("explanation", explanation);
+        object.put("rules", original.rule().isEmpty() ? List.of() : List.of(original.rule()));
+        object.put("repeat", repeat);
+        if (original.digest() != null) {
+            object.put("digest", original.digest());
+        }
+        histories.out().println(JsonMapper.shared().writeValueAsString(object));
+        return verdict.exitStatus();
+    }
+
+    /** Runs a command line of 'sim replay'. */
+    private Replayed replay(String line, Showed original) {
+        List<String> words = LineWords.commands(line).getFirst();
+        List<SimCommand.Replay> ran = new ArrayList<>();
+        try (Session there = new Session(histories.root(), _ -> {})) {
+            var call = Main.translated(there, words.subList(1, words.size()));
+            CommandLine.IExecutionStrategy usual = call.parser().getExecutionStrategy();
+            call.parser()
+                    .setExecutionStrategy(
+                            parsed -> {
+                                if (parsed.asCommandLineList().getLast().getCommand()
+                                        instanceof SimCommand.Replay replay) {
+                                    replay.explainOnly(original);
+                                    ran.add(replay);
+                                }
+                                return usual.execute(parsed);
+                            });
+            int status = call.execute(histories.out(), histories.err());
+            return new Replayed(status, ran.stream().anyMatch(SimCommand.Replay::wasOtherRun));
+        }
+    }
+
+    /** Prints what follows from a replay, and returns the exit status. */
+    private int conclude(Replayed replayed, Showed original, String repeat) {
+        if (replayed.status == ExitStatus.VALID && original.isFailureElsewhere()) {
+            histories.out().println();
+            say(original.notReproduced() + " The bug may still be there.");
+            return ExitStatus.UNKNOWN;
+        }
+        // The replay may pass, because the user may have fixed the program in the meantime.
+        if (replayed.status != ExitStatus.VIOLATION) {
+            return replayed.status;
+        }
+        if (!requirement(original).isEmpty()
+                && !Rules.speaksForItself(Rules.named(original.rule()))) {
+            histories.out().println();
+            say(requirement(original));
+        }
+        if (replayed.wasOtherRun) {
+            histories.out().println();
+            histories.out().println("The new run fails too. To explain that failure: " + repeat);
+        }
+        return replayed.status;
+    }
+
+    /**
+     * Repeats a recorded run up to the violation, and tells how it came about.
+     *
+     * @return false if the run cannot be repeated
+     */
+    boolean printStory(RunFiles files) throws IOException, InterruptedException {
+        Path scenario = files.folder().resolve(ScenarioFile.NAME);
+        Showed original = Files.exists(scenario) ? ScenarioFile.showed(scenario) : Showed.NOTHING;
+        NodeChoice nodes = original.nodes();
+        if (original.digest() == null || nodes == null) {
+            return false;
+        }
+        // Loading a run records it again, so use a temporary folder.
+        Path folder = Files.createTempDirectory("raft-why");
+        try (Session there = new Session(folder, _ -> {})) {
+            var _ = run(there, "load", scenario.toString());
+            Recorded replay =
+                    there.clusterOrNull() == null ? null : there.cluster().travel(Travel::original);
+            if (replay == null) {
+                return false;
+            }
+            String difference = original.difference(replay.result(), nodes);
+            if (!difference.isEmpty()) {
+                histories.out().println();
+                say("The lab cannot tell how it came about. " + difference);
+                return false;
+            }
+            if (run(there, "goto", "violation") != ExitStatus.VALID) {
+                return false;
+            }
+            List<Story.Line> story =
+                    there.cluster().travel(travel -> Story.ofViolation(travel, STORY_LINES));
+            histories.out().println();
+            histories.out().println("How it came about, newest first:");
+            StoryView.lines(story, histories.width()).forEach(histories.out()::println);
+            histories.out().println();
+            say("To explore this run, start './raft' and type:");
+            histories.out().println("  load " + ShortPath.argument(files.folder()));
+            return true;
+        } finally {
+            FileTools.deleteTree(folder);
+        }
+    }
+
+    private int run(Session there, String... words) {
+        CommandLine verbs = Verbs.commandLine(there, words[0]);
+        verbs.setOut(new PrintWriter(Writer.nullWriter()));
+        verbs.setErr(histories.err());
+        return verbs.execute(words);
+    }
+
+    private void say(String sentence) {
+        TextLines.wrap("", sentence, histories.width()).forEach(histories.out()::println);
+    }
+}
