@@ -138,14 +138,19 @@ final class StoredFilesTest {
     }
 
     @Test
-    void failureOfAnOldSearchIsExplained() throws IOException {
+    void failureOfAnOldSearchIsShownWithoutTheStoryOfAnotherRun() throws IOException {
         Path store = Files.createDirectory(folder.resolve("store"));
         Files.move(
                 Releases.copy(FIRST, folder).resolve("store/sim-seeds"),
                 store.resolve("sim-seeds"));
 
         assertThat(run("why --store " + store)).isOne();
-        assertThat(out.toString()).contains("committed is durable", "How it came about");
+        assertThat(out.toString())
+                .containsIgnoringWhitespaces(
+                        "n3 commits index 2 of term 1",
+                        "another version of the simulation",
+                        "To explain that failure: ./raft sim replay 1")
+                .doesNotContain("How it came about");
     }
 
     @Test
