@@ -33,6 +33,9 @@ type Node struct {
 	out    []Message  // messages to send
 	wake   any        // when to call tick, in milliseconds (for example now + 100), or nil
 	values map[string]any
+
+	// If you take or install a snapshot (chapter 7), set this to its last entry: Body{"index": 16, "term": 3}
+	snapshot Body
 }
 
 // start is called when the node begins to work. Set n.wake here if you need a timer.
@@ -81,6 +84,9 @@ func (n *Node) send(to string, body Body) {
 func (n *Node) finishStep(to *json.Encoder) {
 	step := n.report()
 	step["type"], step["wake"] = "step", n.wake
+	if n.snapshot != nil {
+		step["snapshot"] = n.snapshot
+	}
 	n.send("lab", step)
 	for _, message := range n.out {
 		if err := to.Encode(message); err != nil {

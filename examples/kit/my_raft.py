@@ -16,6 +16,7 @@ class Node:
         self.out = []  # messages to send
         self.wake = None  # when to call tick, in milliseconds (for example now + 100)
         self.values = {}
+        self.snapshot = None  # if you take or install one (chapter 7): {"index": 16, "term": 3}, its last entry
 
     def start(self, now):
         """The node begins to work. Set self.wake here if you need a timer."""
@@ -52,7 +53,8 @@ class Node:
 
 def finish_step(node):
     """Sends everything, and tells the lab when to wake this node."""
-    node.send("lab", type="step", wake=node.wake, **node.report())
+    snapshot = {"snapshot": node.snapshot} if node.snapshot else {}
+    node.send("lab", type="step", wake=node.wake, **{**snapshot, **node.report()})
     print("\n".join(json.dumps(message) for message in node.out), flush=True)
     node.out.clear()
 

@@ -23,9 +23,15 @@ public final class SampledNode {
      *
      * @param vote "" if the node has not voted, or does not say
      * @param log the end of its log; null if it does not say
+     * @param snapshot the last index of its snapshot; 0 if it has none, or does not say
      */
     public record Sample(
-            String role, long term, String vote, long commit, @Nullable List<LogLine> log) {
+            String role,
+            long term,
+            String vote,
+            long commit,
+            @Nullable List<LogLine> log,
+            long snapshot) {
         private boolean agreesWith(Sample other) {
             return role.equals(other.role) && term == other.term && vote.equals(other.vote);
         }
@@ -41,6 +47,7 @@ public final class SampledNode {
     private long term;
     private String vote = "";
     private long commit;
+    private long snapshot;
 
     /** When the node first reported its term and vote. */
     private long votedMillis;
@@ -97,9 +104,17 @@ public final class SampledNode {
             role = now.role;
             ledTerm = role.equals("leader") ? term : 0;
         }
-        if (now.log != null) {
-            holds(now.log, millis);
+        if (now.snapshot > snapshot) {
+            changed("snapshot", now.snapshot + "", "has a snapshot up to " + now.snapshot, millis);
         }
+        snapshot = now.snapshot;
+        if (now.log != null) {
+            holds(now.log.stream().filter(entry -> entry.index() > snapshot).toList(), millis);
+        } else {
+            log.clear(); // A snapshot or a new leader may have replaced the known entries.
+        }
+        // A store may keep entries that an installed snapshot has made obsolete.
+        log.headMap(snapshot, true).clear();
         if (certain > commit) {
             commit = certain;
             changed("commit", Long.toString(commit), "committed up to " + commit, millis);
@@ -177,7 +192,7 @@ public final class SampledNode {
         return new LogWindow(
                 node,
                 "",
-                log.isEmpty() ? 1 : log.firstKey(),
+                log.isEmpty() ? snapshot + 1 : log.firstKey(),
                 commit,
                 log.tailMap(fromIndex, true).values().stream().limit(size).toList());
     }

@@ -277,6 +277,12 @@ public final class RaftRules {
         }
     }
 
+    /** Returns the term of the committed entry at an index, or -1 if no node has reported it. */
+    public long committedTerm(long index) {
+        Committed entry = committed.get(index);
+        return entry == null ? -1 : entry.term;
+    }
+
     /**
      * Checks the log of a new leader. It must have every entry that was committed in an earlier
      * term. If a vote arrives late, a candidate can win an old term while the cluster is already in

@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.CountedTerms;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Roles;
+import raft.harness.cluster.Snapshot;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -12,7 +14,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -203,7 +204,7 @@ public final class ClientStatus implements AutoCloseable {
     }
 
     private NodeStatus status(String node, JsonNode answer) {
-        String role = answer.path("role").asString().toLowerCase(Locale.ROOT);
+        String role = Roles.named(answer.path("role").asString());
         boolean counted = !answer.path("term").isNumber();
         terms.see(node, role);
         long term = counted ? terms.of(node, role.equals("leader")) : answer.path("term").asLong(0);
@@ -222,15 +223,19 @@ public final class ClientStatus implements AutoCloseable {
         if (answer.path("commit").isNumber()) {
             json.put("commitIndex", commit);
         }
-        JsonNode log =
-                answer.path("log").isArray()
-                        ? Message.JSON.createObjectNode().set("entries", answer.path("log"))
-                        : answer.path("log");
-        long last = commit;
+        Snapshot snapshot = Snapshot.of(answer);
+        long covered = snapshot == null ? 0 : snapshot.index();
+        if (snapshot != null) {
+            json.put("snapshotIndex", covered);
+        }
+        long last = Math.max(commit, covered);
         json.putNull("lastIndex");
-        if (log.path("entries").isArray()) {
-            last = log.path("from").asLong(1) + log.path("entries").size() - 1;
-            json.put("lastIndex", last).set("log", log);
+        JsonNode log = answer.path("log");
+        JsonNode entries = log.isArray() ? log : log.path("entries");
+        long from = firstIndex(log, entries, commit, covered);
+        if (entries.isArray() && from > 0) {
+            last = Math.max(covered, from + entries.size() - 1);
+            json.put("lastIndex", last).putObject("log").put("from", from).set("entries", entries);
         }
         return new NodeStatus(
                 node,
@@ -245,6 +250,17 @@ public final class ClientStatus implements AutoCloseable {
                 null,
                 json.toString(),
                 counted);
+    }
+
+    /**
+     * Returns the index of the first reported entry, or 0 if it is unknown. Without an index, the
+     * entries count from 1, unless the log evidently starts later.
+     *
+     * @param covered the last index of the node's snapshot, or 0
+     */
+    private static long firstIndex(JsonNode log, JsonNode entries, long commit, long covered) {
+        long guess = covered == 0 && commit <= entries.size() ? 1 : 0;
+        return log.path("from").asLong(entries.path(0).path("index").asLong(guess));
     }
 
     /** Returns a node's name as the store writes it, or null for "nobody". */

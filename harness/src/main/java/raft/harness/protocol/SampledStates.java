@@ -67,7 +67,8 @@ final class SampledStates {
                                     ? json.path("votedFor").asString()
                                     : "",
                             status.commitIndex(),
-                            log == null ? null : entries(log)),
+                            log == null ? null : entries(log),
+                            json.path("snapshotIndex").asLong(0)),
                     System.currentTimeMillis());
         }
         return new NodeStatus(

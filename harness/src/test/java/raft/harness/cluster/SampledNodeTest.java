@@ -27,7 +27,7 @@ final class SampledNodeTest {
                         .toList();
         for (int i = 0; i < count; i++) {
             millis += 250;
-            nodes.get(node).see(new SampledNode.Sample(role, term, vote, commit, lines), millis);
+            nodes.get(node).see(new SampledNode.Sample(role, term, vote, commit, lines, 0), millis);
         }
     }
 
@@ -36,6 +36,18 @@ final class SampledNodeTest {
         nodes.values().forEach(node -> node.transitionsAfter(0).forEach(rules::see));
         nodes.values().forEach(node -> rules.see(node.window(1, 100)));
         return rules.broken().stream().map(Judgment::rule).toList();
+    }
+
+    @Test
+    void entriesThatASnapshotHasReplacedAreNotCommitted() {
+        answers("a", 2, "leader", 2, "a", 2, 1, 2);
+        answers("b", 2, "follower", 2, "a", 1, 1, 1);
+        for (int i = 0; i < 2; i++) {
+            nodes.get("b").see(new SampledNode.Sample("follower", 2, "a", 2, null, 2), millis);
+        }
+
+        assertThat(broken()).isEmpty();
+        assertThat(nodes.get("b").window(1, 100).firstIndex()).isEqualTo(3);
     }
 
     @Test

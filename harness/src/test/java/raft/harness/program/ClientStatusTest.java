@@ -58,6 +58,30 @@ for line in sys.stdin:
     }
 
     @Test
+    void snapshotAndPreCandidateAreRead() throws Exception {
+        try (ClientStatus status =
+                client(
+                        "dict(type='status_ok', role='PreCandidate', term=4, commit=8,"
+                                + " snapshot={'index': 8, 'term': 3}, log={'from': 1, 'entries':"
+                                + " []})")) {
+            NodeStatus node = status.ask("a", 60_000).join();
+            assertThat(node.role()).isEqualTo("pre-candidate");
+            assertThat(node.lastIndex()).isEqualTo(8);
+            assertThat(node.json()).contains("\"snapshotIndex\":8");
+        }
+    }
+
+    @Test
+    void entriesOfALogThatStartsLaterAreNotCountedFromOne() throws Exception {
+        try (ClientStatus status =
+                client(
+                        "dict(type='status_ok', role='leader', term=4, commit=8, log=[{'term':"
+                                + " 4}])")) {
+            assertThat(status.ask("a", 60_000).join().json()).doesNotContain("entries");
+        }
+    }
+
+    @Test
     void roleAloneIsEnough() throws Exception {
         try (ClientStatus status = client("dict(type='status_ok', role='leader')")) {
             assertThat(status.isAnswered()).isTrue();

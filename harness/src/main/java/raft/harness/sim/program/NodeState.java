@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Roles;
+import raft.harness.cluster.Snapshot;
 import raft.harness.cluster.Transition;
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.Rules;
@@ -14,7 +16,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
@@ -28,7 +29,8 @@ final class NodeState {
 
     private final String node;
     private final RaftRules rules;
-    private final List<LogLine> log = new ArrayList<>();
+    private final KnownLog log = new KnownLog();
+    private final SilentSnapshots silent;
     private final Deque<Transition> transitions = new ArrayDeque<>();
     private String role = "";
     private long term;
@@ -38,6 +40,13 @@ final class NodeState {
     private @Nullable String leader;
 
     private long commit;
+
+    /** The last index of the newest snapshot that the program has reported, or 0. */
+    private long snapshot;
+
+    /** Whether the program has ever reported a snapshot, so that none must be assumed. */
+    private boolean reportsSnapshots;
+
     private long transitionCount;
 
     /**
@@ -49,7 +58,7 @@ final class NodeState {
     private boolean reportsLog;
     private boolean hasOverwritten;
 
-    /** Whether {@link #log} is the program's whole log, not only the changes since a restart. */
+    /** Whether {@link #log} ends where the program's log ends. */
     private boolean knowsLog = true;
 
     /**
@@ -58,6 +67,7 @@ final class NodeState {
     NodeState(String node, RaftRules rules) {
         this.node = node;
         this.rules = rules;
+        this.silent = new SilentSnapshots(node, log, rules);
     }
 
     String role() {
@@ -80,12 +90,21 @@ final class NodeState {
         return commit;
     }
 
+    long snapshot() {
+        return snapshot;
+    }
+
+    /** Returns the index of the first entry that the node is known to keep outside a snapshot. */
+    long firstIndex() {
+        return Math.max(log.firstIndex(), snapshot + 1);
+    }
+
     /** Returns whether the program reports its own state. */
     boolean reports() {
         return reports;
     }
 
-    /** Returns whether {@link #termAt} knows the program's whole log. */
+    /** Returns whether the end of the program's log is known. Its beginning may be unknown. */
     boolean knowsLog() {
         return reports && knowsLog;
     }
@@ -96,12 +115,17 @@ final class NodeState {
         return knowsLog() && (has < 0 ? index > lastIndex() : has != entryTerm);
     }
 
-    /** Returns the number of committed commands in the log, without reads. */
+    /**
+     * Returns at most how many committed commands the log has, without reads. Each unknown entry
+     * may be one.
+     */
     long committedWrites() {
-        return log.stream()
-                .filter(line -> line.index() <= commit && line.kind().equals("command"))
-                .filter(line -> !line.summary().startsWith("read"))
-                .count();
+        return log.firstIndex()
+                - 1
+                + log.lines().stream()
+                        .filter(line -> line.index() <= commit && line.kind().equals("command"))
+                        .filter(line -> !line.summary().startsWith("read"))
+                        .count();
     }
 
     /** Returns whether an entry of the log was ever replaced by one of another term. */
@@ -110,11 +134,16 @@ final class NodeState {
     }
 
     long lastIndex() {
-        return log.isEmpty() ? 0 : log.getLast().index();
+        return log.lastIndex();
     }
 
     long lastTerm() {
-        return log.isEmpty() ? 0 : log.getLast().term();
+        return log.lastTerm();
+    }
+
+    /** Notes the input of the step that the program reports next. Only virtual time knows it. */
+    void handles(Message input) {
+        silent.handles(input);
     }
 
     /** Updates the state from a step of the program, which may leave out unchanged fields. */
@@ -127,39 +156,67 @@ final class NodeState {
             JsonNode voted = step.get("vote");
             vote(voted.isNull() ? null : voted.asString(""), millis);
         }
-        JsonNode change = step.path("log");
-        if (change.isObject()) {
-            reportsLog = true;
-            long from = change.path("from").asLong(1);
-            knowsLog |= from <= 1;
-            log(from, change.path("entries").values(), millis);
-        }
-        if (step.has("role")) {
-            role(step.get("role").asString(""), millis);
-        }
+        String newRole = step.has("role") ? Roles.named(step.get("role").asString("")) : role;
+        long newCommit = step.path("commit").asLong(commit);
+        reportedLog(step, newCommit, newRole.equals("leader"), millis);
+        role(newRole, millis);
         if (step.path("leader").isString()) {
             leader = step.path("leader").asString();
         }
-        if (step.has("commit")) {
-            commit(step.get("commit").asLong(commit), millis);
+        commit(newCommit, millis);
+    }
+
+    private void reportedLog(JsonNode step, long newCommit, boolean leads, long millis) {
+        long lastBefore = lastIndex();
+        JsonNode change = step.path("log");
+        Snapshot reported = Snapshot.of(step);
+        reportsSnapshots |= reported != null;
+        reportsLog |= change.isObject();
+        if (reported != null && reported.index() != snapshot) {
+            snapshot(reported, millis);
+        }
+        boolean mayHide = !reportsSnapshots && reportsLog && (knowsLog || change.isObject());
+        if (mayHide && silent.see(change, commit, newCommit, leads)) {
+            knowsLog = false;
+        } else if (change.isObject()) {
+            knowsLog = true;
+            long from = Math.max(1, change.path("from").asLong(1));
+            if (change.path("entries").isEmpty()) {
+                // Removing entries leaves a snapshot as it is.
+                long covered = Math.max(snapshot, Math.min(log.firstIndex() - 1, newCommit));
+                from = Math.max(from, covered + 1);
+            }
+            log(from, change.path("entries").values(), millis);
+        }
+        if (knowsLog) {
+            truncated(lastBefore, millis);
+        }
+    }
+
+    /** Keeps the entries after a snapshot only if the log has the snapshot's last entry (§7). */
+    private void snapshot(Snapshot now, long millis) {
+        snapshot = now.index();
+        long lastTerm = now.term() >= 0 ? now.term() : rules.committedTerm(snapshot);
+        if (snapshot >= log.firstIndex() && (lastTerm < 0 || termAt(snapshot) != lastTerm)) {
+            knowsLog &= lastTerm >= 0 || snapshot >= lastIndex();
+            log.restartAfter(snapshot, lastTerm);
+        }
+        changed("snapshot", snapshot + "", "has a snapshot up to " + snapshot, millis);
+        if (now.term() >= 0) {
+            rules.committed(node, snapshot, now.term());
         }
     }
 
     /** Updates the state from a message that this node sent. */
-    void sent(JsonNode body, long millis) {
+    void sent(Message message, long millis) {
+        JsonNode body = message.body();
         long said = body.path("term").asLong(-1);
-        String type = body.path("type").asString("");
-        boolean raft =
-                type.equals("request_vote")
-                        || type.equals("append_entries")
-                        || type.equals("request_vote_res")
-                        || type.equals("append_entries_res");
-        if (reports || !raft || said < term) {
+        if (reports || !RaftMessages.isKnown(message) || said < term) {
             return;
         }
         boolean isNewTerm = said > term;
         term(said, millis);
-        switch (type) {
+        switch (message.type()) {
             case "request_vote" -> role("candidate", millis);
             case "append_entries" -> {
                 role("leader", millis);
@@ -223,7 +280,7 @@ final class NodeState {
     private long holds(JsonNode request, long millis) {
         JsonNode entries = request.path("entries");
         long from = request.path("prev_log_index").asLong(0) + 1;
-        long first = log.isEmpty() ? 0 : log.getFirst().index();
+        long first = log.firstIndex();
         int same = 0;
         while (same < entries.size()
                 && (from + same < first
@@ -231,10 +288,9 @@ final class NodeState {
             same++;
         }
         if (same < entries.size()) {
-            if (from + same > lastIndex() + 1) {
-                log.clear(); // The lab missed some entries, and this list must have no gaps.
-            }
+            long lastBefore = lastIndex();
             log(from + same, entries.valueStream().skip(same).toList(), millis);
+            truncated(lastBefore, millis);
         }
         return from - 1 + entries.size();
     }
@@ -249,7 +305,9 @@ final class NodeState {
         vote = null;
         leader = null;
         commit = 0;
-        log.clear();
+        snapshot = 0;
+        log.restartAfter(0, -1);
+        silent.restarted();
         knowsLog = false;
         term = 0;
     }
@@ -275,7 +333,7 @@ final class NodeState {
             changed("role", now, (role.isEmpty() ? "start" : role) + " -> " + now, millis);
             role = now;
             if (now.equals("leader") && reports && knowsLog) {
-                rules.leads(node, term, log.isEmpty() ? 1 : log.getFirst().index(), this::termAt);
+                rules.leads(node, term, log.firstIndex(), this::termAt);
             }
             if (now.equals("leader") && !reports) {
                 leader = node;
@@ -287,37 +345,32 @@ final class NodeState {
 
     private void commit(long now, long millis) {
         if (now != commit) {
-            for (long index = commit + 1; reports && index <= now; index++) {
-                if (termAt(index) >= 0) {
-                    rules.committed(node, index, termAt(index));
-                }
+            long first = Math.max(commit + 1, log.firstIndex());
+            for (long index = first; reports && index <= Math.min(now, lastIndex()); index++) {
+                rules.committed(node, index, termAt(index));
             }
             commit = now;
             changed("commit", now + "", "committed up to " + now, millis);
         }
     }
 
-    /** Returns the term of an entry, or -1 if the log does not have it. */
+    /** Returns the term of an entry, or -1 if it is unknown or the log does not have it. */
     long termAt(long index) {
-        int at = log.isEmpty() ? -1 : Math.toIntExact(index - log.getFirst().index());
-        return at >= 0 && at < log.size() ? log.get(at).term() : -1;
+        return log.termAt(index);
     }
 
     /** Replaces the log from this index on. */
     private void log(long from, Iterable<JsonNode> entries, long millis) {
-        long lastBefore = lastIndex();
         long replaced = termAt(from);
         hasOverwritten |=
                 replaced >= 0
                         && entries.iterator().hasNext()
                         && entries.iterator().next().path("term").asLong(replaced) != replaced;
-        while (!log.isEmpty() && log.getLast().index() >= from) {
-            log.removeLast();
-        }
+        log.endBefore(from);
         long index = from;
         for (JsonNode entry : entries) {
-            log.add(LogLine.of(index++, entry));
-            LogLine added = log.getLast();
+            LogLine added = LogLine.of(index++, entry);
+            log.add(added);
             long termBefore = termAt(added.index() - 1);
             if (reports && added.term() > 0 && added.term() < termBefore) {
                 rules.broken(
@@ -333,6 +386,9 @@ final class NodeState {
             }
             changed("log", added.index() + "/" + added.term(), added.summary(), millis);
         }
+    }
+
+    private void truncated(long lastBefore, long millis) {
         if (lastIndex() < lastBefore) {
             changed(
                     "truncate",
@@ -359,7 +415,7 @@ final class NodeState {
     }
 
     private boolean hidesLog() {
-        return !reportsLog && log.isEmpty();
+        return !reportsLog && log.lines().isEmpty();
     }
 
     LogWindow window(long fromIndex, int count) {
@@ -369,9 +425,12 @@ final class NodeState {
         return new LogWindow(
                 node,
                 "",
-                log.isEmpty() ? 1 : log.getFirst().index(),
+                firstIndex(),
                 commit,
-                log.stream().filter(line -> line.index() >= fromIndex).limit(count).toList());
+                log.lines().stream()
+                        .filter(line -> line.index() >= Math.max(fromIndex, firstIndex()))
+                        .limit(count)
+                        .toList());
     }
 
     NodeStatus status(boolean up) {
@@ -386,6 +445,9 @@ final class NodeState {
         json.put("leader", leader);
         json.put("commitIndex", commit);
         json.put("lastIndex", hidesLog() ? null : lastIndex());
+        if (snapshot > 0) {
+            json.put("snapshotIndex", snapshot);
+        }
         return new NodeStatus(
                 node, true, role, term, leader, commit, commit, lastIndex(), json.toString());
     }

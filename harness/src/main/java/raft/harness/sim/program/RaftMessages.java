@@ -41,6 +41,12 @@ final class RaftMessages {
      */
     private static final int REQUESTS_MAX = 10_000;
 
+    private static final Set<String> TYPES =
+            Set.of("request_vote", "request_vote_res", "append_entries", "append_entries_res");
+
+    private static final List<String> PRE_VOTE_FIELDS =
+            List.of("pre_vote", "prevote", "preVote", "pre", "is_pre_vote", "is_prevote");
+
     private final Map<String, Request> requests =
             new LinkedHashMap<>() {
                 private static final long serialVersionUID = 1;
@@ -55,6 +61,13 @@ final class RaftMessages {
     private final Map<ProgramNode, Acknowledged> acknowledged = new HashMap<>();
     private final Map<ProgramNode, Vote> votes = new HashMap<>();
     private final Map<ProgramNode, Election> elections = new HashMap<>();
+
+    /** For each node, the highest index up to which it may have replaced its log by a snapshot. */
+    private final Map<ProgramNode, Long> compactable = new HashMap<>();
+
+    /** The highest commit index of any node so far. */
+    private long commit;
+
     private final int nodeCount;
     private final boolean keepsState;
     private long messageCount;
@@ -107,12 +120,32 @@ final class RaftMessages {
         this.keepsState = keepsState;
     }
 
+    /** Returns whether a message is one of the four of Maelstrom's Raft guide. */
+    static boolean isKnown(Message message) {
+        return TYPES.contains(message.type()) && !isPreVote(message);
+    }
+
+    /**
+     * Returns whether a request_vote or its answer is marked as a pre-vote. Such a message promises
+     * nothing, and its term may not have begun.
+     */
+    static boolean isPreVote(Message message) {
+        return message.type().startsWith("request_vote")
+                && PRE_VOTE_FIELDS.stream()
+                        .anyMatch(field -> message.body().path(field).asBoolean(false));
+    }
+
     /** Reads a message between two nodes, and judges whether it breaks a rule. */
     Judgment sent(ProgramNode from, ProgramNode to, Message message, long millis) {
+        if (isPreVote(message)) {
+            return Judgment.VALID;
+        }
         JsonNode body = message.body();
         long number = ++messageCount;
         long term = body.path("term").asLong(0);
-        from.state.sent(body, millis);
+        from.state.sent(message, millis);
+        commit = Math.max(commit, from.state.commit());
+        compactable.merge(from, Math.max(from.state.commit(), from.state.snapshot()), Math::max);
         if (!from.state.reports()) {
             from.state.mentioned(message, millis);
         }
@@ -143,6 +176,9 @@ final class RaftMessages {
 
     /** Notes that a node's process gets a message now. */
     void received(ProgramNode node, Message message) {
+        if (SilentSnapshots.isMentionedIn(message)) {
+            compactable.merge(node, commit, Math::max);
+        }
         if (message.type().equals("append_entries")) {
             unanswered(node, message.from()).received(new Request(++messageCount, message.body()));
         }
@@ -168,6 +204,7 @@ final class RaftMessages {
             }
             if (answer.path("success").asBoolean()) {
                 follower.state.accepted(leader.name, request.body, millis);
+                compactable.merge(follower, follower.state.commit(), Math::max);
                 accepted(follower, request, number);
                 continue;
             }
@@ -351,6 +388,8 @@ final class RaftMessages {
                 || term != known.term
                 || answer.path("term").asLong(0) != term
                 || before > known.index
+                // A follower may reject a request that begins inside its snapshot.
+                || before < compactable.getOrDefault(follower, 0L)
                 // A program with several threads may answer requests out of order.
                 || request.number < known.number) {
             return Judgment.VALID;

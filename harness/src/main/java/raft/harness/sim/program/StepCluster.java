@@ -141,6 +141,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         }
         Seat seat = seat(node);
         raftMessages.received(node, message);
+        node.state.handles(message);
         long now = nowNanos / MILLI;
         StepRules.Before before = StepRules.before(node, seat.wakeMillis, writtenCount);
         take(node, seat.steps.step(message.at(clockMillis(node))));
@@ -525,8 +526,8 @@ public class StepCluster extends ProgramCluster implements Steppable {
                 state.lastIndex(),
                 state.lastIndex(),
                 state.lastTerm(),
-                1,
-                0,
+                state.firstIndex(),
+                state.snapshot(),
                 nodes(),
                 List.of(),
                 0);

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.Rules;
+import raft.harness.program.JsonOperations;
 import raft.harness.program.Message;
 
 import java.util.Arrays;
@@ -88,7 +89,7 @@ final class StepRules {
         if (!node.state.reports()) {
             return;
         }
-        if (received != null) {
+        if (received != null && !RaftMessages.isPreVote(received)) {
             heard(node, received, nowMillis);
             voted(node, before, received);
         }
@@ -201,8 +202,14 @@ final class StepRules {
         }
     }
 
-    /** Checks that only a leader's message or a granted vote restarts the election timer. */
+    /**
+     * Checks that only a leader's message or a granted vote restarts the election timer. Messages
+     * that the course does not define may be either, for example a snapshot.
+     */
     private void postponed(ProgramNode node, Before before, Message received, long wakeMillis) {
+        if (!RaftMessages.isKnown(received) && !JsonOperations.REQUESTS.contains(received.type())) {
+            return;
+        }
         NodeState state = node.state;
         boolean heard =
                 received.type().equals("append_entries")
@@ -255,6 +262,7 @@ final class StepRules {
         long last = body.path("prev_log_index").asLong(0) + body.path("entries").size();
         if (received.type().equals("append_entries")
                 && body.has("prev_log_index")
+                && !SilentSnapshots.isMentionedIn(received)
                 && node.state.commit() > Math.max(before.commit, last)) {
             rules.broken(
                     Rules.COMMIT_INDEX,
@@ -300,7 +308,7 @@ final class StepRules {
     /** Checks that a new leader with uncommitted entries soon adds an entry of its own term. */
     private void led(ProgramNode node, long nowMillis) {
         NodeState state = node.state;
-        long waiting = state.lastIndex() - state.commit();
+        long waiting = state.lastIndex() - Math.max(state.commit(), state.firstIndex() - 1);
         if (isFrom(Chapter.LEADER_CHANGES)
                 && state.role().equals("leader")
                 && waiting > 0
@@ -387,7 +395,8 @@ final class StepRules {
             return;
         }
         for (ProgramNode node : nodes) {
-            long missing = leader.state.commit() - node.state.lastIndex();
+            long missing =
+                    leader.state.commit() - Math.max(node.state.lastIndex(), node.state.commit());
             if (missing > 0) {
                 rules.broken(
                         Rules.LIVENESS_OF_REPLICATION,

@@ -1,10 +1,13 @@
 package raft.harness.sim.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.program.Abilities;
 import raft.harness.sim.Scenario;
@@ -13,10 +16,14 @@ import raft.harness.sim.Showed;
 import raft.harness.sim.SimOptions;
 import raft.harness.sim.SimRun;
 import raft.harness.sim.Steppable;
+import raft.harness.sim.travel.OtherRunException;
+import raft.harness.sim.travel.Recorded;
+import raft.harness.sim.travel.Story;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Runs the example program in virtual time, and checks that the lab finds bugs in wrong variants of
@@ -54,6 +61,63 @@ class ProgramRunsTest {
         assertThat(second.history()).isEqualTo(first.history());
         assertThat(other.digest()).isNotEqualTo(first.digest());
         assertThat(runs.difference(scenario)).isEmpty();
+    }
+
+    /** This variant reports no committed entry, as if it took a snapshot at each commit. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pass",
+                "report['snapshot'] = {'index': self.commit, 'term': self.term_at(self.commit)}"
+            })
+    void aLogThatStartsLaterIsValid(String snapshot) throws IOException {
+        String reportsLog = "        if self.changed:\n";
+        ProgramRuns runs =
+                wrong(
+                        reportsLog,
+                        "        "
+                                + snapshot
+                                + "\n"
+                                + reportsLog
+                                + "            self.changed = max(self.changed, self.commit +"
+                                + " 1)\n");
+        for (long seed = 1; seed <= 4; seed++) {
+            Scenario scenario = runs.scenario(seed, 3, 3_000, "register");
+            assertThat(SimRun.run(scenario, runs.code(), null).judgment().words()).isEmpty();
+        }
+    }
+
+    @Test
+    void aReplayOfAProgramWithRandomNumbersOfItsOwnTellsNoStory() throws IOException {
+        ProgramRuns runs = wrong("random.Random(seed)", "random.Random()");
+        Recorded run = Recorded.of(runs.scenario(1, 3, 1_000, "register"), runs.code());
+
+        assertThatThrownBy(() -> Story.ofViolation(run, runs.code(), run.endNanos(), 8))
+                .isInstanceOf(OtherRunException.class)
+                .hasMessageContaining("not deterministic");
+    }
+
+    @Test
+    void askingForTheNextEventLosesNoMessageOfANodeThatRestarts() {
+        ProgramRuns runs = runs(Python.RAFT);
+
+        assertThat(afterRestart(runs, true)).isEqualTo(afterRestart(runs, false));
+    }
+
+    /** Kills the receivers of the first messages, and restarts them before the messages arrive. */
+    private static List<Steppable.Occurrence> afterRestart(ProgramRuns runs, boolean asks) {
+        try (var cluster = (StepCluster) runs.code().start(SimOptions.defaults(1, 3))) {
+            String candidate = cluster.step(Long.MAX_VALUE).node();
+            cluster.nodes.stream()
+                    .filter(node -> !node.name.equals(candidate))
+                    .forEach(cluster::kill);
+            if (asks) {
+                assertThat(cluster.nextNanos()).isPositive();
+            }
+            cluster.healAll();
+            assertThat(cluster.pending()).anyMatch(event -> event.sort() == Steppable.Sort.MESSAGE);
+            return cluster.pending();
+        }
     }
 
     @Test

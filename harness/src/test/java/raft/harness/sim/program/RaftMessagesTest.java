@@ -301,6 +301,32 @@ class RaftMessagesTest {
     }
 
     @Test
+    void aFollowerMayRejectARequestThatBeginsInsideItsSnapshot() {
+        append(1, 3, 0, 7);
+        assertThat(answer(1, 3, true)).isEmpty();
+        say(
+                leader,
+                follower,
+                "{'type':'append_entries','msg_id':2,'term':3,'prev_log_index':7,'entries':[],"
+                        + "'leader_commit':6}");
+        assertThat(answer(2, 3, true)).isEmpty();
+
+        append(3, 3, 2, 0);
+        assertThat(answer(3, 3, false)).isEmpty();
+        append(4, 3, 7, 0);
+        assertThat(answer(4, 3, false)).contains("does not have index 7");
+    }
+
+    @Test
+    void preVotesForTwoNodesAreNotTwoVotes() {
+        String granted = "{'type':'request_vote_res','term':3,'vote_granted':true,'pre_vote':true}";
+
+        assertThat(say(follower, leader, granted)).isEmpty();
+        assertThat(say(follower, other, granted)).isEmpty();
+        assertThat(follower.state.term()).isZero();
+    }
+
+    @Test
     void aNewProcessThatKeptNothingIsNotAccused() {
         append(1, 3, 0, 7);
         assertThat(answer(1, 3, true)).isEmpty();
