@@ -176,7 +176,9 @@ final class WhyReplays {
         Path scenario = files.folder().resolve(ScenarioFile.NAME);
         Showed original = Files.exists(scenario) ? ScenarioFile.showed(scenario) : Showed.NOTHING;
         NodeChoice nodes = original.nodes();
-        if (original.digest() == null || nodes == null) {
+        if (original.digest() == null
+                || nodes == null
+                || !Session.canCheck(ScenarioFile.read(scenario).workload())) {
             return false;
         }
         // Loading a run records it again, so use a temporary folder.
