@@ -101,14 +101,28 @@ final class SilentSnapshots {
             assume(commitBefore, commit, start);
         } else if (change.isObject() && count == 0 && start > commit && isInstalled(start)) {
             assume(commitBefore, commit, start);
-        } else if (count == 0 && !appends() && isDoubtful(commitBefore, commit)) {
+        } else if (count == 0 && !isHeartbeat() && isDoubtful(commitBefore, commit)) {
             assume(commitBefore, commit, commit);
             return true;
         }
         return false;
     }
 
-    /** Returns whether the input is known to carry entries and no snapshot. */
+    /**
+     * Returns whether the input cannot have changed the log. With entries, a node may replace old
+     * ones, commit the new ones and take a snapshot, all in one step.
+     */
+    private boolean isHeartbeat() {
+        return input != null && appends() && !hasList(input.body());
+    }
+
+    private static boolean hasList(JsonNode node) {
+        return node.isArray()
+                ? !node.isEmpty()
+                : node.valueStream().anyMatch(SilentSnapshots::hasList);
+    }
+
+    /** Returns whether the input has a type for entries, and carries no snapshot. */
     private boolean appends() {
         return input != null && appending.contains(input.type()) && !isMentionedIn(input);
     }

@@ -91,6 +91,13 @@ final class NodeStateTest {
     }
 
     @Test
+    void entriesMayBeReplacedCommittedAndCompactedInOneStep() {
+        step("'type':'feed','items':[{'term':2}]", "'commit':2");
+
+        assertThat(rules.broken()).isEmpty();
+    }
+
+    @Test
     void snapshotKeepsTheEntriesAfterItsOwn() {
         step("'type':'feed'", "'snapshot':{'index':1,'term':1}");
 

@@ -76,9 +76,8 @@ final class TravelTest {
     void aRecordedRunIsRepeatedEventByEvent() {
         for (long seed : new long[] {1, 2, 3, 4}) {
             Recorded recorded = Recorded.of(Scenario.ofSeed(seed, 6_000), NodeCode.right());
-            Travel travel =
-                    new Travel(NodeCode.right(), recorded.options(), recorded.decisions(), witness);
-            travel.goTo(recorded.eventCount());
+            Travel travel = new Travel(NodeCode.right(), recorded, witness);
+            assertThat(travel.goToBrokenRule()).isFalse();
             assertThat(travel.eventCount()).isEqualTo(recorded.eventCount());
             assertThat(travel.digest()).as("seed %d", seed).isEqualTo(recorded.digest());
         }
