@@ -126,8 +126,8 @@ public final class WhyCommand implements Callable<Integer> {
         }
         if (bin != null || bug != null) {
             throw new UsageException(
-                    "--bin and --bug need a file from 'sim shrink' or 'save'; a recorded run names"
-                            + " its own nodes");
+                    "--bin and --bug need an existing file from 'sim shrink' or 'save'; a recorded"
+                            + " run names its own nodes");
         }
         String name = run;
         if (name == null) {
