@@ -149,7 +149,6 @@ public record Results(
      * @param reads the same for reads
      * @param successes number of operations that succeeded during the fault; -1 if not recorded
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record FaultResult(
             long id,
             String kind,
@@ -165,8 +164,8 @@ public record Results(
             List<String> healEvidence,
             long longestUnavailableMillis,
             long recoveryMillis,
-            @Nullable Outage writes,
-            @Nullable Outage reads,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Outage writes,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Outage reads,
             long successes) {
         /** Returns the longer outage and the later recovery of writes and reads. */
         Outage worst() {
@@ -192,11 +191,10 @@ public record Results(
      * @param writes the last two for writes alone; null unless clients both wrote and read
      * @param reads the same for reads
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Availability(
             long firstSuccessMillis,
             long longestUnavailableMillis,
             long recoveryMillis,
-            @Nullable Outage writes,
-            @Nullable Outage reads) {}
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Outage writes,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Outage reads) {}
 }
