@@ -290,7 +290,7 @@ public final class WhyCommand implements Callable<Integer> {
     private int nothing(HistoryCheck.Result checked) {
         Verdict verdict = checked.verdict();
         return verdict instanceof Verdict.Unknown unknown
-                ? nothing(Outcome.UNKNOWN, unknown.reason())
+                ? nothing(checked.outcome(), unknown.reason())
                 : nothing(
                         Outcome.VALID,
                         "all "
