@@ -43,7 +43,7 @@ final class ForgetfulStoresTest {
      * @param protocol the argument of store.py, or "" for our own node
      * @param served the workloads that this client can send
      */
-    private record Client(String name, String protocol, List<String> served, List<String> options) {
+    record Client(String name, String protocol, List<String> served, List<String> options) {
         @Override
         public String toString() {
             return name;
