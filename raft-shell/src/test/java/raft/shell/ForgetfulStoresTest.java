@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * restart. No correct store may be accused, and no forgetful one may pass.
  */
 @Tag("containers") // Like containers, namespaces need real time and the built lab.
+@Tag("nightly") // For each change, EvidenceTest takes all workloads in virtual time.
 final class ForgetfulStoresTest {
     private static final Path FILES =
             Path.of("src/test/resources/raft/shell/durability").toAbsolutePath();

@@ -71,8 +71,10 @@ final class MaelstromOptionsTest {
         Path run = folder.resolve("latest").toRealPath();
         var history = HistoryReader.read(run.resolve("history.jsonl"));
         assertThat(history.header().nodes()).containsExactlyInAnyOrder("oak", "elm", "ash");
+        // After the time limit, each key gets one more write.
         List<HistoryEvent> writes =
                 history.events().stream()
+                        .filter(event -> event.timeNanos() < 12_000_000_000L)
                         .filter(
                                 event ->
                                         event.type() == HistoryEvent.Type.INVOKE
