@@ -18,7 +18,7 @@ public final class Availability {
      * have are left out.
      *
      * @param share from 0 to 1
-     * @param endNanos the end of the workload; the final reads after it do not count
+     * @param endNanos the end of the workload; the final phase after it does not count
      */
     public static Judgment judge(History history, double share, long endNanos) {
         long asked = 0;

@@ -210,7 +210,7 @@ public final class RunRecord {
         sentWrite |= !asked.isRead();
         unrecovered.forEach(fault -> fault.metRequest |= fault.healedNanos < 0);
         if (workloadNanos > 0) {
-            return; // The workload is over, so this is one of the reads at the end of the run.
+            return; // The workload is over, so this operation belongs to the final phase.
         }
         workloadInvokedCount++;
         workloadCounts.merge(f, 1L, Long::sum);
@@ -498,7 +498,7 @@ public final class RunRecord {
     }
 
     /**
-     * Returns the number of operations that the workload started. The final phase, which reads all
+     * Returns the number of operations that the workload started. The final phase, which checks all
      * keys at the end of the run, is not counted.
      */
     public long workloadInvokedCount() {
