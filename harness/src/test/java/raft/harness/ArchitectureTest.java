@@ -39,7 +39,7 @@ final class ArchitectureTest {
                 "program | checker.history cluster system judge",
                 "compose | cluster program system",
                 "launcher | faults",
-                "netns | faults system host launcher program",
+                "netns | cluster faults system host launcher program",
                 "host | checker.history faults cluster system protocol base client launcher",
                 "docker.engine | checker.history faults cluster system protocol base client host"
                         + " launcher",

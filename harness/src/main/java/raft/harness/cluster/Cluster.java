@@ -134,6 +134,14 @@ public interface Cluster extends AutoCloseable {
         return List.of();
     }
 
+    /**
+     * Returns a sentence for each node that met a limit which the lab set and no fault asked for. A
+     * crash or a stall is then not the program's fault.
+     */
+    default List<String> hindrances() {
+        return List.of();
+    }
+
     /** Returns what the user should know about the lab's treatment of the nodes. */
     default List<String> warnings() {
         return List.of();

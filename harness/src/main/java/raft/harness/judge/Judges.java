@@ -77,7 +77,18 @@ public final class Judges {
     private Judges() {}
 
     public static Decision decide(List<Judge> judges, Evidence run) {
-        return new Decision(judges.stream().flatMap(judge -> judge.judge(run).stream()).toList());
+        List<Judgment> all = judges.stream().flatMap(judge -> judge.judge(run).stream()).toList();
+        boolean hindered = all.stream().anyMatch(one -> one.rule().equals(Rules.ROOM));
+        return new Decision(
+                all.stream().filter(one -> !(hindered && isFailureToRun(one))).toList());
+    }
+
+    /** A node that cannot write may end, complain or stall. It must still give no wrong answer. */
+    private static boolean isFailureToRun(Judgment one) {
+        return one.isViolation()
+                && (one.rule().isLiveness()
+                        || one.rule().equals(Rules.CRASH)
+                        || one.rule().equals(Rules.LOG_LINE));
     }
 
     /** Returns the judge that checks whether the history fits a model. */

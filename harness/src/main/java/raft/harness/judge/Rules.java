@@ -268,6 +268,8 @@ public final class Rules {
             safety("evidence", "A run must test enough to count as evidence.");
     public static final Rule HARNESS =
             safety("harness", "The lab must be able to start, drive and record the run.");
+    public static final Rule ROOM =
+            safety("room", "The lab must let each node write the files that it needs.");
     public static final Rule SIMULATOR = safety("simulator", "The simulator itself must not fail.");
 
     /** Names in the files of earlier versions. */

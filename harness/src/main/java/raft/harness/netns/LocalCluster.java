@@ -6,6 +6,7 @@ import raft.harness.host.HostCluster;
 import raft.harness.system.SystemUnderTest;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** A cluster of processes of this machine, each in namespaces of its own. */
@@ -13,8 +14,11 @@ public final class LocalCluster extends HostCluster {
     /** The name that a run's results use for such a cluster. */
     public static final String KIND = "run";
 
+    private final LocalHosts hosts;
+
     private LocalCluster(LocalHosts hosts, Settings settings) throws IOException {
         super(hosts, settings);
+        this.hosts = hosts;
     }
 
     /**
@@ -44,5 +48,10 @@ public final class LocalCluster extends HostCluster {
     @Override
     public String kind() {
         return KIND;
+    }
+
+    @Override
+    public List<String> hindrances() {
+        return hosts.hindrances(exits());
     }
 }

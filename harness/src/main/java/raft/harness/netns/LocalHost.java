@@ -44,6 +44,7 @@ final class LocalHost implements NodeHost {
             long outer,
             String link,
             Map<String, String> variables,
+            Layout layout,
             Tool<Path> tools,
             Needs needs,
             Path log)
@@ -54,9 +55,10 @@ final class LocalHost implements NodeHost {
                         node.name(),
                         Stream.concat(
                                         Namespaces.enter(outer).stream(),
-                                        Stream.of("unshare", "--net", "--mount"))
+                                        Stream.of("unshare", "--net", "--mount", "--ipc"))
                                 .toList(),
                         variables);
+        this.disk = new LocalDisk(shell, layout, tools, needs.power());
         shell.check(
                 LocalHosts.settings()
                         + " && echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start && ip -batch -"
@@ -68,7 +70,7 @@ final class LocalHost implements NodeHost {
                         + node.address()
                         + "/24 dev eth0\nlink set eth0 up\nLINKS",
                 COMMAND_MILLIS);
-        this.disk = new LocalDisk(shell, variables, tools, needs.power());
+
         String control = LocalDisk.SCRATCH + "/launcher";
         boolean launches = needs.launcher() && tools.value() != null;
         this.instruments =
@@ -90,7 +92,7 @@ final class LocalHost implements NodeHost {
                         launches
                                 ? Launcher.words(LocalDisk.TOOLS + "/launcher", control, needs)
                                 : List.of(),
-                        Objects.requireNonNull(variables.get("RAFT_WORK")),
+                        layout,
                         log);
     }
 

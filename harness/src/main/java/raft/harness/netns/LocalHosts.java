@@ -1,5 +1,6 @@
 package raft.harness.netns;
 
+import raft.harness.cluster.Exit;
 import raft.harness.faults.Needs;
 import raft.harness.host.Forwarding;
 import raft.harness.host.Hosts;
@@ -12,11 +13,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The namespaces of one cluster. A bridge joins the nodes' networks; the clients run in the network
@@ -24,15 +29,18 @@ import java.util.stream.Collectors;
  */
 public final class LocalHosts implements Hosts {
     /** A folder of its own for each node, which survives restarts. */
-    public static final String DATA_FOLDER = LocalDisk.FILES + "/data";
+    public static final String DATA_FOLDER = LocalDisk.DATA;
 
     /** These addresses exist only inside the lab's namespaces. */
     private static final String SUBNET = "10.9.0.";
 
     private static final long COMMAND_MILLIS = 20_000;
+    private static final long WATCH_NANOS = 100_000_000;
 
     private final LocalShell outer;
     private final Path runFolder;
+    private final List<LocalNode> nodes;
+    private final Layout layout;
     private final List<LocalHost> all = new ArrayList<>();
     private final ExecutorService workers =
             Executors.newCachedThreadPool(
@@ -42,9 +50,16 @@ public final class LocalHosts implements Hosts {
     /**
      * @throws IOException with one sentence for the user
      */
-    public LocalHosts(Path runFolder) throws IOException {
+    public LocalHosts(Path runFolder, List<LocalNode> nodes, Workplace place) throws IOException {
         this.runFolder = runFolder.toAbsolutePath();
+        this.nodes = List.copyOf(nodes);
         this.outer = Namespaces.create();
+        try {
+            this.layout = Layout.of(place, nodes, Namespaces.protectFiles(outer));
+        } catch (IOException | RuntimeException e) {
+            outer.close();
+            throw e;
+        }
     }
 
     /** Returns the address of the node with this index. */
@@ -54,13 +69,16 @@ public final class LocalHosts implements Hosts {
 
     /** Returns the words that run a program in the clients' network. */
     public List<String> launcher() {
-        return List.of(
-                "nsenter",
-                "--target",
-                Long.toString(outer.pid()),
-                "--user",
-                "--net",
-                "--preserve-credentials");
+        return Stream.concat(
+                        Stream.of(
+                                "nsenter",
+                                "--target",
+                                Long.toString(outer.pid()),
+                                "--user",
+                                "--net",
+                                "--preserve-credentials"),
+                        layout.user().forClients().stream())
+                .toList();
     }
 
     static String settings() {
@@ -80,8 +98,7 @@ public final class LocalHosts implements Hosts {
      * @param scripts the folder docker/faults
      * @param tools the folder with the programs that are built from it
      */
-    public void create(
-            List<LocalNode> nodes, Path workingFolder, Path scripts, Tool<Path> tools, Needs needs)
+    public void create(Path scripts, Tool<Path> tools, Needs needs, Consumer<String> progress)
             throws IOException {
         whyNoTools = tools.whyNot();
         // Without ::1, because only IPv4 is forwarded.
@@ -93,8 +110,6 @@ public final class LocalHosts implements Hosts {
                                 .collect(Collectors.joining());
         Map<String, String> variables =
                 Map.of(
-                        "RAFT_WORK",
-                        workingFolder.toRealPath().toString(),
                         "RAFT_SCRATCH",
                         LocalDisk.SCRATCH,
                         "RAFT_HOSTS",
@@ -102,9 +117,9 @@ public final class LocalHosts implements Hosts {
                         "RAFT_PACKETS",
                         tools.value() == null ? "false" : LocalDisk.TOOLS + "/packets",
                         "RAFT_SCRIPTS",
-                        scripts.toAbsolutePath().toString(),
+                        scripts.toRealPath().toString(),
                         "RAFT_TOOLS",
-                        tools.value() == null ? "" : tools.get().toString(),
+                        tools.value() == null ? "" : tools.get().toRealPath().toString(),
                         "XTABLES_LOCKFILE",
                         LocalDisk.SCRATCH + "/xtables.lock");
         List<Future<LocalHost>> starting = new ArrayList<>();
@@ -123,6 +138,7 @@ public final class LocalHosts implements Hosts {
                                             outer.pid(),
                                             link,
                                             variables,
+                                            layout,
                                             tools,
                                             needs,
                                             runFolder
@@ -136,7 +152,8 @@ public final class LocalHosts implements Hosts {
                 all.add(host.get());
             }
             outer.check(
-                    "mount -t tmpfs none /dev/shm; export XTABLES_LOCKFILE=/dev/shm/xtables.lock; "
+                    "mount -n -t tmpfs none /dev/shm; export TMPDIR=/dev/shm"
+                            + " XTABLES_LOCKFILE=/dev/shm/xtables.lock; "
                             + settings()
                             + " && ip -batch - <<'LINKS'\n"
                             + links
@@ -152,6 +169,46 @@ public final class LocalHosts implements Hosts {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted before the cluster was up", e);
         }
+        List<Path> readOnly = all.getFirst().disk().readOnly();
+        if (!readOnly.isEmpty()) {
+            progress.accept(
+                    "warning: the nodes can read but not change "
+                            + readOnly.getFirst()
+                            + (readOnly.size() == 1
+                                    ? ""
+                                    : " and " + (readOnly.size() - 1) + " more")
+                            + ", because the kernel allows no layer there, and the lab copies only"
+                            + " small files");
+        }
+        workers.execute(this::watchDisks);
+    }
+
+    /** A disk may be full for only a moment. */
+    private void watchDisks() {
+        while (!Thread.currentThread().isInterrupted()) {
+            all.forEach(host -> host.disk().wasFull());
+            LockSupport.parkNanos(WATCH_NANOS);
+        }
+    }
+
+    /** See {@link raft.harness.cluster.Cluster#hindrances}. */
+    List<String> hindrances(List<Exit> exits) {
+        return all.stream().flatMap(host -> hindrance(host, exits).stream()).toList();
+    }
+
+    private Optional<String> hindrance(LocalHost host, List<Exit> exits) {
+        Stream<String> reasons =
+                host.disk().wasFull()
+                        ? Stream.of(Hindrances.full(layout.limitBytes()))
+                        : exits.stream()
+                                .filter(exit -> exit.node().equals(host.node()) && !exit.provoked())
+                                .map(
+                                        exit ->
+                                                host.process()
+                                                        .hindrance(exit.logFrom(), exit.logTo()));
+        return reasons.filter(reason -> !reason.isEmpty())
+                .findFirst()
+                .map(reason -> host.node() + " met a limit of the lab, because " + reason);
     }
 
     /** Starts the nodes' processes. */

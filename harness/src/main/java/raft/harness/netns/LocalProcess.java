@@ -47,6 +47,7 @@ exit $status\
     private final LocalNode node;
     private final List<String> command = new ArrayList<>();
     private final Path log;
+    private final Layout layout;
 
     // Guarded by this.
     private @Nullable Process process;
@@ -58,15 +59,11 @@ exit $status\
      * @param entry the command that enters the node's namespaces
      * @param launcher the words to put before the node's command
      */
-    LocalProcess(
-            LocalNode node,
-            List<String> entry,
-            List<String> launcher,
-            String workingFolder,
-            Path log)
+    LocalProcess(LocalNode node, List<String> entry, List<String> launcher, Layout layout, Path log)
             throws IOException {
         this.node = node;
         this.log = log;
+        this.layout = layout;
         Files.createDirectories(log.getParent());
         command.addAll(entry);
         command.addAll(
@@ -81,18 +78,8 @@ exit $status\
                         "-c",
                         FIRST,
                         node.name(),
-                        workingFolder));
-        // Inside the lab's user namespace, the user is root. The node gets the user's own IDs back,
-        // and no right to change the firewall.
-        Path self = Path.of("/proc/self");
-        Object user = Files.getAttribute(self, "unix:uid");
-        if (!user.equals(0)) {
-            command.addAll(
-                    List.of(
-                            "unshare",
-                            "--map-user=" + user,
-                            "--map-group=" + Files.getAttribute(self, "unix:gid")));
-        }
+                        layout.work().toString()));
+        command.addAll(layout.user().forNodes());
         command.addAll(launcher);
         command.addAll(List.of("bash", "--norc", "-c", node.command()));
     }
@@ -105,6 +92,7 @@ exit $status\
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         // Otherwise a kill loses the last lines of a Python program.
         builder.environment().putIfAbsent("PYTHONUNBUFFERED", "1");
+        builder.environment().putAll(layout.user().variables());
         builder.environment().putAll(node.environment());
         try {
             process = builder.start();
@@ -254,9 +242,16 @@ exit $status\
         } catch (IOException e) {
             last = "";
         }
+        String hindrance = hindrance(0, outputBytes(true));
         return (last.isEmpty() ? "; it printed nothing" : "; its last log line: " + last)
                 + " (log: "
                 + log
-                + ")";
+                + ")"
+                + (hindrance.isEmpty() ? "" : "; " + hindrance);
+    }
+
+    /** See {@link Hindrances#inLog}. */
+    String hindrance(long logFrom, long logTo) {
+        return Hindrances.inLog(log, logFrom, logTo, layout.limitBytes());
     }
 }

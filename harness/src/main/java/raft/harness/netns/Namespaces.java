@@ -1,8 +1,11 @@
 package raft.harness.netns;
 
 import raft.harness.files.FileTools;
+import raft.harness.os.User;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -10,14 +13,22 @@ import java.util.stream.Stream;
 /** Says whether this machine lets the lab use namespaces, and how to enter them. */
 public final class Namespaces {
     private static final List<String> TOOLS =
-            List.of("bash", "unshare", "nsenter", "mount", "ip", "iptables-restore");
+            List.of("bash", "unshare", "nsenter", "mount", "setpriv", "ip", "iptables-restore");
 
     /**
      * Creates the namespaces that hold all others. When its first process ends, the kernel ends all
      * nodes.
      */
     private static final List<String> CREATE =
-            List.of("unshare", "--user", "--net", "--mount", "--pid", "--fork", "--kill-child");
+            List.of(
+                    "unshare",
+                    "--user",
+                    "--net",
+                    "--mount",
+                    "--ipc",
+                    "--pid",
+                    "--fork",
+                    "--kill-child");
 
     private Namespaces() {}
 
@@ -35,8 +46,38 @@ public final class Namespaces {
                 "--user",
                 "--net",
                 "--mount",
+                "--ipc",
                 "--pid",
                 "--preserve-credentials");
+    }
+
+    /**
+     * Makes all mounts read-only in the namespace of this shell, and so in those that are made from
+     * it. Returns the mounts.
+     *
+     * @throws IOException with one sentence for the user, if a mount stays writable
+     */
+    static Mounts protectFiles(LocalShell shell) throws IOException {
+        // This fails for mounts that the user cannot reach, so only the result counts.
+        String problem =
+                shell.run(
+                                "mount --all --no-mtab --internal-only -o remount,bind,ro -t no"
+                                        + String.join(",", Mounts.LEFT_WRITABLE),
+                                20_000)
+                        .output();
+        Mounts mounts = Mounts.of(shell.pid());
+        for (Path folder : mounts.writable()) {
+            if (Files.exists(folder)) {
+                throw new IOException(
+                        "the lab cannot protect "
+                                + folder
+                                + " from the nodes ("
+                                + problem.lines().findFirst().orElse("it stays writable")
+                                + "); unmount it, or name an image that can run your command with"
+                                + " --image");
+            }
+        }
+        return mounts;
     }
 
     /** Returns why nodes cannot run as processes of this machine, and what would help; or "". */
@@ -68,7 +109,7 @@ public final class Namespaces {
         }
         LocalShell shell = null;
         try {
-            boolean isRoot = UserIds.isRoot();
+            boolean isRoot = User.ofProcess().isRoot();
             shell =
                     LocalShell.start(
                             "the clients' network",

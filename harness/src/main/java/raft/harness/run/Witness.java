@@ -7,6 +7,7 @@ import raft.harness.cluster.Inspection;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.judge.Judgment;
+import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.SelfChecking;
@@ -74,6 +75,8 @@ public final class Witness implements AutoCloseable {
                             "the nodes' state transitions could not be saved: " + e.getMessage()));
         }
         found.addAll(checked == null ? reported : checked.brokenRules());
+        cluster.hindrances()
+                .forEach(line -> found.add(new Judgment(Outcome.ERROR, Rules.ROOM, line)));
         cluster.crashes().forEach(line -> found.add(Judgment.violation(Rules.CRASH, line)));
         return found;
     }

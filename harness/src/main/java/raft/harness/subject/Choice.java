@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * What the user has asked to test, as the options give it. Null means that an option was not given.
  *
  * @param cluster "docker" or "sim", for our own node
- * @param diskBytes size of a small volume for each node
+ * @param diskBytes how much each node may write
  */
 public record Choice(
         @Nullable String bin,
@@ -121,7 +121,7 @@ public record Choice(
      *
      * @param logFailures patterns of log lines that count as violations
      * @param files a pattern for the files that faults may damage
-     * @param data the folder in which a service keeps its files, if that is not a volume
+     * @param data a folder in which a node keeps its files, if the lab cannot know it
      */
     public record Nodes(
             Map<String, String> environment,

@@ -10,6 +10,7 @@ import raft.harness.host.Forwarding;
 import raft.harness.netns.LocalCluster;
 import raft.harness.netns.LocalHosts;
 import raft.harness.netns.LocalNode;
+import raft.harness.netns.Workplace;
 import raft.harness.program.ClientSystem;
 import raft.harness.program.UserClient;
 import raft.harness.run.Policy;
@@ -164,14 +165,21 @@ final class Command implements Subject {
                     setup.folder(),
                     setup.progress());
         }
-        LocalHosts hosts = new LocalHosts(setup.folder());
+        String data = choice.nodes().data();
+        LocalHosts hosts =
+                new LocalHosts(
+                        setup.folder(),
+                        nodes,
+                        new Workplace(
+                                workingFolder,
+                                data == null ? null : Path.of(data),
+                                choice.diskBytes()));
         try {
             hosts.create(
-                    nodes,
-                    workingFolder,
                     lab.folder().resolve("docker/faults"),
                     FaultTools.find(setup.progress()),
-                    setup.needs());
+                    setup.needs(),
+                    setup.progress());
             user.runInside(hosts.launcher());
             return LocalCluster.start(
                     hosts,

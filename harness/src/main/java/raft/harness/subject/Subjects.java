@@ -37,11 +37,13 @@ public final class Subjects {
             require(
                     choice.compose() != null || choice.run() != null || !choice.client().isGiven(),
                     "--client, --port and --leader need --compose FILE or --run COMMAND");
+            boolean isLocal = choice.run() != null && choice.image() == null;
             String data = choice.nodes().data();
             require(
-                    data == null || (choice.compose() != null && data.matches("/[^/].*")),
-                    "--data needs --compose FILE, and takes the full path of a folder in the"
-                            + " services' containers");
+                    data == null
+                            || ((choice.compose() != null || isLocal) && data.matches("/[^/].*")),
+                    "--data needs --compose FILE or --run COMMAND without --image, and takes the"
+                            + " full path of a folder in which the nodes keep files");
             require(
                     choice.nodes().files() == null || (!choice.isOwnNode() && choice.bin() == null),
                     "--files needs --run, --compose, --system or --image");
@@ -52,12 +54,15 @@ public final class Subjects {
                                 && choice.system() == null
                                 && choice.bug() == null
                                 && !choice.tls()
-                                && choice.diskBytes() == null
                                 && (choice.cluster() == null
                                         || (choice.image() != null
                                                 && choice.cluster().equals("docker"))),
                         "--run starts your own nodes, so you cannot use it with --bin, --compose,"
-                                + " --system, --bug, --cluster, --tls or --disk-size");
+                                + " --system, --bug, --cluster or --tls");
+                require(
+                        choice.diskBytes() == null || (isLocal && choice.diskBytes() >= DISK_MIN),
+                        "with --run, --disk-size must be at least 8m, and you cannot use it with"
+                                + " --image");
                 return new Command(choice, choice.run(), lab);
             }
             Subject composed =

@@ -87,7 +87,9 @@ public class SubjectOptions {
             names = "--disk-size",
             paramLabel = "SIZE",
             converter = SizeOption.class,
-            description = "give each node a small volume (8m to 1g) that can fill up")
+            description =
+                    "give each node a small volume (8m to 1g) that can fill up; with --run: how"
+                            + " much a node may write")
     @Nullable Long diskBytes;
 
     @Option(
@@ -156,7 +158,9 @@ public class SubjectOptions {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "with --compose: where a node keeps its files, if not in a volume")
+            description =
+                    "with --compose or --run: where a node keeps its files, if not in a volume or"
+                            + " your project")
     @Nullable String data;
 
     @Option(
