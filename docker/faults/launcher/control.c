@@ -1,48 +1,100 @@
 /*
  * The launcher's side of its control folder. Each file is one line, and is replaced as a whole.
  *
- *   wanted   by the lab: NUMBER JUMP_MS RATE_PERCENT SYNC_DELAY_MS ALL_SYNCS_FAIL FAILURE
- *            Each new FAILURE other than 0 makes one sync fail.
- *   seen     the answer to a new NUMBER: NUMBER PROCESSES PROCESSES_WITH_THIS_CLOCK WALL_READS MONOTONIC_READS SLOWED FAILED
- *            Only readings of a wrong clock count. A failed sync renews the answer, because the program may end at once.
- *   problem  why the launcher cannot work
+ *   wanted      by the lab: NUMBER JUMP_MS RATE_PERCENT SYNC_DELAY_MS ALL_SYNCS_FAIL FAILURE
+ *               Each new FAILURE other than 0 makes one sync fail.
+ *   seen        the answer to a new NUMBER: NUMBER PROCESSES PROCESSES_WITH_THIS_CLOCK WALL_READS MONOTONIC_READS SLOWED FAILED
+ *               Only readings of a wrong clock count. A failed sync renews the answer, because the program may end at once.
+ *   problem     why the launcher cannot work
+ *   true-clock  why the program keeps the true time, whatever is wanted. This also holds for later starts with this folder.
  */
 #include "launcher.h"
 
+#include <inttypes.h>
+
+#define LINE_SIZE 256
+
+struct request {
+  long number;
+  long jump_ms;
+  int rate_percent;
+  long delay_ms;
+  int all_fail;
+  long failure;
+};
+
 const char *control_folder;
 static long last_number;
+static long last_failure;
 
-static void write_line(const char *name, const char *line) {
-  char fresh[4096], path[4096];
-  snprintf(fresh, sizeof fresh, "%s/%s.new", control_folder, name);
+static char *read_line(const char *name, char line[LINE_SIZE]) {
+  char path[PATH_MAX];
   snprintf(path, sizeof path, "%s/%s", control_folder, name);
-  int fd = open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  if (fd >= 0 && dprintf(fd, "%s\n", line) > 0) rename(fresh, path);
-  if (fd >= 0) close(fd);
+  read_text(path, line, LINE_SIZE);
+  line[strcspn(line, "\n")] = '\0';
+  return line;
 }
 
-void control_complain(const char *problem) { write_line("problem", problem); }
+static void write_line(const char *name, const char *line) {
+  char draft[PATH_MAX];
+  char path[PATH_MAX];
+  snprintf(draft, sizeof draft, "%s/%s.new", control_folder, name);
+  snprintf(path, sizeof path, "%s/%s", control_folder, name);
+  int file = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+  if (file < 0) {
+    return;
+  }
+  if (dprintf(file, "%s\n", line) > 0) {
+    rename(draft, path);
+  }
+  close(file);
+}
+
+void control_complain(const char *problem) {
+  write_line("problem", problem);
+}
+
+void control_refuse_clocks(const char *reason) {
+  write_line("true-clock", reason);
+}
 
 void control_answer(void) {
-  char line[256];
+  char line[LINE_SIZE];
   struct clock_report clocks = clocks_report();
-  snprintf(line, sizeof line, "%ld %d %d %lu %lu %ld %ld", last_number, clocks.processes, clocks.current, clocks.reads[0], clocks.reads[1],
-           syncs_slowed, syncs_failed);
+  snprintf(line, sizeof line, "%ld %d %d %" PRIu64 " %" PRIu64 " %ld %ld", last_number, clocks.process_count, clocks.current_count,
+           clocks.wall_reads, clocks.monotonic_reads, syncs_slowed, syncs_failed);
   write_line("seen", line);
 }
 
-void control_read(void) {
-  static long last_failure = -1;
-  char path[4096], text[256];
-  long number = 0, jump_ms = 0, delay_ms = 0, failure = 0;
-  int rate_percent = 100, all_fail = 0;
-  snprintf(path, sizeof path, "%s/wanted", control_folder);
-  sscanf(read_text(path, text, sizeof text), "%ld %ld %d %ld %d %ld", &number, &jump_ms, &rate_percent, &delay_ms, &all_fail, &failure);
+static struct request read_request(void) {
+  char line[LINE_SIZE];
+  struct request request = {.rate_percent = 100};
+  sscanf(read_line("wanted", line), "%ld %ld %d %ld %d %ld", &request.number, &request.jump_ms, &request.rate_percent, &request.delay_ms,
+         &request.all_fail, &request.failure);
+  return request;
+}
+
+/* Reads what an earlier start of the node has left. */
+void control_begin(void) {
   /* A failure that was asked for before this start was meant for an earlier process. */
-  if (last_failure < 0) last_failure = failure;
-  if (!number || number == last_number) return;
-  clocks_set(jump_ms, rate_percent);
-  syncs_set(delay_ms, all_fail, failure == last_failure ? -1 : failure != 0);
-  last_number = number, last_failure = failure;
+  last_failure = read_request().failure;
+  char reason[LINE_SIZE];
+  if (*read_line("true-clock", reason)) {
+    clocks_give_up(reason);
+  }
+}
+
+void control_read(void) {
+  struct request request = read_request();
+  if (!request.number || request.number == last_number) {
+    return;
+  }
+  clocks_set(request.jump_ms, request.rate_percent);
+  syncs_set(request.delay_ms, request.all_fail);
+  if (request.failure != last_failure) {
+    syncs_fail_next(request.failure != 0);
+  }
+  last_number = request.number;
+  last_failure = request.failure;
   control_answer();
 }

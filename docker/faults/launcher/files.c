@@ -7,84 +7,173 @@
  *   synced/unknown  it may also save data in a way that this file cannot follow, such as O_DSYNC or mmap
  */
 #include "launcher.h"
-#include <signal.h>
+
 #include <sys/sendfile.h>
 #include <sys/stat.h>
 
-#define KNOWN_MAX 64
+#define CHANGE_SLOTS 64
+#define COPY_SIZE (1 << 30)
+/* Stands for the offset of a write that does not name one. */
+#define AT_FILE_POSITION (-1)
+
+/* A file below "disk" that the program has open. */
+struct disk_file {
+  char link[64];
+  struct stat status;
+};
 
 /* The first byte of a file that has changed since its last sync. */
-static struct change { ino_t inode; off_t from; } known[KNOWN_MAX];
+struct change {
+  ino_t inode;
+  off_t start;
+};
 
-static struct change *change_of(ino_t inode) {
-  struct change *c = &known[inode % KNOWN_MAX];
-  if (c->inode != inode) *c = (struct change){inode, 0};
-  return c;
+/* A file that has lost its slot counts as changed from its first byte. */
+static struct change *change_of(const struct disk_file *file) {
+  static struct change slots[CHANGE_SLOTS];
+  struct change *change = &slots[file->status.st_ino % CHANGE_SLOTS];
+  if (change->inode != file->status.st_ino) {
+    *change = (struct change){file->status.st_ino, 0};
+  }
+  return change;
 }
 
-static int open_own(const char *name, int flags) {
-  char path[4096];
+static off_t smaller(off_t one, off_t other) {
+  return one < other ? one : other;
+}
+
+static int open_control_file(const char *name, int flags) {
+  char path[PATH_MAX];
   snprintf(path, sizeof path, "%s/%s", control_folder, name);
   return open(path, flags | O_CLOEXEC, 0644);
 }
 
-static void mark(const char *name) { close(open_own(name, O_WRONLY | O_CREAT)); }
-
-static int is_struck(void) {
-  char text[32] = "";
-  int fd = open_own("strike", O_RDWR);
-  if (fd < 0) return 0;
-  int left = read(fd, text, sizeof text - 1) > 0 ? atoi(text) : 0;
-  if (left > 0 && !lseek(fd, 0, SEEK_SET)) dprintf(fd, "%-9d", left - 1);
-  close(fd);
-  return left <= 0;
+static void mark(const char *name) {
+  close(open_control_file(name, O_WRONLY | O_CREAT));
 }
 
-static void keep_synced(const char *file, struct stat *now) {
-  char name[64], pin[4096];
-  struct change *c = change_of(now->st_ino);
-  snprintf(name, sizeof name, "synced/%lu", (unsigned long)now->st_ino);
-  snprintf(pin, sizeof pin, "%s/%s.pin", control_folder, name);
-  linkat(AT_FDCWD, file, AT_FDCWD, pin, AT_SYMLINK_FOLLOW);
-  int from = open(file, O_RDONLY | O_CLOEXEC), to = open_own(name, O_WRONLY | O_CREAT);
-  off_t at = lseek(to, 0, SEEK_END);
-  if (at > c->from) at = c->from;
-  if (at > now->st_size) at = now->st_size;
-  if (!ftruncate(to, at) && lseek(to, at, SEEK_SET) == at)
-    while (sendfile(to, from, &at, 1 << 30) > 0) {}
-  mark(at == now->st_size ? "synced/some" : "synced/unknown");
-  c->from = now->st_size;
-  close(from), close(to);
+/* Returns whether the descriptor in the given argument is a file below "disk". */
+static bool find_disk_file(struct thread *thread, int argument, struct disk_file *file) {
+  char target[PATH_MAX] = "";
+  snprintf(file->link, sizeof file->link, "/proc/%d/fd/%d", thread->id, (int)machine_argument(thread, argument));
+  return readlink(file->link, target, sizeof target - 1) >= 0 && strstr(target, "/disk/") && stat(file->link, &file->status) == 0;
 }
 
-static void note_write(pid_t thread, struct user_regs_struct *r, struct stat *now) {
-  char path[64], text[256];
-  long position = 0;
-  unsigned flags = 0;
-  snprintf(path, sizeof path, "/proc/%d/fdinfo/%d", thread, (int)ARGUMENT(*r, 0));
-  sscanf(read_text(path, text, sizeof text), "pos: %ld flags: %o", &position, &flags);
-  if (flags & O_DSYNC || CALL(*r) == SYS_pwritev2) mark("synced/unknown");
-  off_t from = CALL(*r) == SYS_ftruncate ? (off_t)ARGUMENT(*r, 1)
-               : flags & O_APPEND ? now->st_size
-               : CALL(*r) == SYS_write || CALL(*r) == SYS_writev ? position : (off_t)ARGUMENT(*r, 3);
-  struct change *c = change_of(now->st_ino);
-  if (from < c->from) c->from = from;
-}
-
-/* Takes a thread that is stopped at the start of a call that main.c has selected. */
-void files_see(pid_t program, pid_t thread, struct user_regs_struct *r) {
-  long call = CALL(*r);
-  char file[64], target[4096] = "";
-  struct stat now;
-  int writes = call == SYS_write || call == SYS_writev || call == SYS_pwrite64 || call == SYS_pwritev || call == SYS_pwritev2 || call == SYS_ftruncate;
-  int syncs = call == SYS_fsync || call == SYS_fdatasync;
-  if (call == SYS_sync || call == SYS_syncfs || call == SYS_io_uring_setup) return mark("synced/unknown");
-  if (writes || syncs || call == SYS_mmap) {
-    snprintf(file, sizeof file, "/proc/%d/fd/%d", thread, (int)ARGUMENT(*r, call == SYS_mmap ? 4 : 0));
-    if (readlink(file, target, sizeof target - 1) < 0 || !strstr(target, "/disk/") || stat(file, &now)) return;
-    if (call == SYS_mmap) return mark("synced/unknown");
+/* Counts one change, and returns whether the lab still allows it. */
+static bool count_down_to_strike(void) {
+  int file = open_control_file("strike", O_RDWR);
+  if (file < 0) {
+    return true;
   }
-  if (is_struck()) kill(-program, SIGKILL), kill(thread, SIGKILL);
-  else if (writes) note_write(thread, r, &now);
-  else if (syncs && S_ISREG(now.st_mode)) keep_synced(file, &now);
+  char text[32] = "";
+  int left = read(file, text, sizeof text - 1) > 0 ? atoi(text) : 0;
+  if (left > 0 && lseek(file, 0, SEEK_SET) == 0) {
+    /* The padding overwrites a longer number. */
+    dprintf(file, "%-9d", left - 1);
+  }
+  close(file);
+  return left > 0;
+}
+
+/* Kills the program if the strike is due. Returns whether the program lives on. */
+static bool survives(const struct thread *thread) {
+  if (count_down_to_strike()) {
+    return true;
+  }
+  kill(-program_id, SIGKILL);
+  kill(thread->id, SIGKILL);
+  return false;
+}
+
+/* Copies the rest of a file. Returns the offset that the copy has reached. */
+static off_t copy_from(off_t offset, int source, int copy) {
+  if (ftruncate(copy, offset) || lseek(copy, offset, SEEK_SET) != offset) {
+    return offset;
+  }
+  ssize_t count;
+  do {
+    count = sendfile(copy, source, &offset, COPY_SIZE);
+  } while (count > 0);
+  return offset;
+}
+
+static void keep_synced(const struct disk_file *file) {
+  char name[64];
+  char pin[PATH_MAX];
+  snprintf(name, sizeof name, "synced/%lu", (unsigned long)file->status.st_ino);
+  snprintf(pin, sizeof pin, "%s/%s.pin", control_folder, name);
+  linkat(AT_FDCWD, file->link, AT_FDCWD, pin, AT_SYMLINK_FOLLOW);
+  int source = open(file->link, O_RDONLY | O_CLOEXEC);
+  int copy = open_control_file(name, O_WRONLY | O_CREAT);
+  struct change *change = change_of(file);
+  off_t size = file->status.st_size;
+  off_t unchanged = smaller(lseek(copy, 0, SEEK_END), smaller(change->start, size));
+  mark(copy_from(unchanged, source, copy) == size ? "synced/some" : "synced/unknown");
+  change->start = size;
+  close(source);
+  close(copy);
+}
+
+/* Notes a change that begins at the offset. O_APPEND moves a write to the end, but not a truncation. Returns whether it was noted. */
+static bool see_change(struct thread *thread, off_t offset, bool is_write) {
+  struct disk_file file;
+  if (!find_disk_file(thread, 0, &file) || !survives(thread)) {
+    return false;
+  }
+  char info[256];
+  proc_descriptor_info(thread->id, machine_argument(thread, 0), info, sizeof info);
+  long flags = proc_field(info, "flags:", 8, 0);
+  if (flags & O_DSYNC) {
+    mark("synced/unknown");
+  }
+  if (is_write && (flags & O_APPEND)) {
+    offset = file.status.st_size;
+  } else if (offset == AT_FILE_POSITION) {
+    offset = proc_field(info, "pos:", 10, 0);
+  }
+  struct change *change = change_of(&file);
+  change->start = smaller(change->start, offset);
+  return true;
+}
+
+void files_write_at_position(struct thread *thread) {
+  see_change(thread, AT_FILE_POSITION, true);
+}
+
+void files_write_at_offset(struct thread *thread) {
+  see_change(thread, machine_argument(thread, 3), true);
+}
+
+/* The flags of pwritev2 can ask for a sync. */
+void files_write_with_flags(struct thread *thread) {
+  if (see_change(thread, machine_argument(thread, 3), true)) {
+    mark("synced/unknown");
+  }
+}
+
+void files_truncate(struct thread *thread) {
+  see_change(thread, machine_argument(thread, 1), false);
+}
+
+void files_sync(struct thread *thread) {
+  struct disk_file file;
+  if (find_disk_file(thread, 0, &file) && survives(thread) && S_ISREG(file.status.st_mode)) {
+    keep_synced(&file);
+  }
+}
+
+void files_map(struct thread *thread) {
+  struct disk_file file;
+  if (find_disk_file(thread, 4, &file)) {
+    mark("synced/unknown");
+  }
+}
+
+void files_change_name(struct thread *thread) {
+  survives(thread);
+}
+
+void files_lose_track(struct thread *thread) {
+  (void)thread;
+  mark("synced/unknown");
 }

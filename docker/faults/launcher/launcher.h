@@ -1,96 +1,320 @@
-/* What the files of the launcher share. main.c says what the launcher does. */
+/* What the files of the launcher share. main.c says what the launcher does, and which file does what. */
+#ifndef LAUNCHER_H
+#define LAUNCHER_H
+
 #define _GNU_SOURCE
-#include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/audit.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ptrace.h>
+#include <sys/queue.h>
 #include <sys/syscall.h>
-#include <sys/uio.h>
 #include <sys/user.h>
-#include <time.h>
 #include <unistd.h>
 
-#define SECOND 1000000000L
-#define MILLI 1000000L
-#define WALL (1 << CLOCK_REALTIME | 1 << CLOCK_REALTIME_COARSE | 1 << CLOCK_TAI)
-#define STEADY (1 << CLOCK_MONOTONIC | 1 << CLOCK_MONOTONIC_RAW | 1 << CLOCK_MONOTONIC_COARSE | 1 << CLOCK_BOOTTIME)
-#define IS(kind, id) ((unsigned)(id) <= CLOCK_TAI && (kind) >> (id) & 1)
-#define INLINE static inline __attribute__((always_inline))
+#include "skew.h"
 
-#if defined(__x86_64__)
-#define ARCH AUDIT_ARCH_X86_64
-#define STACK(r) (r).rsp
-#define CALL(r) (r).orig_rax
-#define RESULT(r) (r).rax
-#define ARGUMENT(r, n) (*((unsigned long long *[]){&(r).rdi, &(r).rsi, &(r).rdx, &(r).r10, &(r).r8})[n])
-#elif defined(__aarch64__)
-#define ARCH AUDIT_ARCH_AARCH64
-#define STACK(r) (r).sp
-#define CALL(r) (r).regs[8]
-#define RESULT(r) (r).regs[0]
-#define ARGUMENT(r, n) (r).regs[n]
-#else
-#error "the launcher supports only x86-64 and arm64"
-#endif
+#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
+#define NEVER INT64_MAX
 
-/*
- * How wrong the clocks are, in nanoseconds. All clocks have drifted by 'drift' at the true monotonic time 'at'; only the wall clock
- * has the 'jump'. 'before' and 'after' are (rate - 1) in 1/1024. A new rate begins a little in the future, so that no thread sees its
- * monotonic clock go back.
- */
-struct skew { int64_t at, drift, jump; int32_t before, after; };
+/* The signal that waitpid reports for a stop at the start or end of a system call (PTRACE_O_TRACESYSGOOD). */
+#define CALL_STOP (SIGTRAP | 0x80)
 
-INLINE int64_t offset_of(const volatile struct skew *s, int id, int64_t now) {
-  return s->drift + (((now - s->at) * (now < s->at ? s->before : s->after)) >> 10) + (IS(WALL, id) ? s->jump : 0);
-}
+/* Flags of io_uring_enter. Older kernel headers lack some of them. */
+#define ENTER_EXTENDED_ARGUMENT (1U << 3)
+#define ENTER_REGISTERED_RING (1U << 4)
+#define ENTER_ABSOLUTE_TIMER (1U << 5)
+#define ENTER_REGISTERED_ARGUMENT (1U << 6)
 
-INLINE int64_t true_time(int id) {
-  struct timespec t;
-  clock_gettime(id, &t);
-  return t.tv_sec * SECOND + t.tv_nsec;
-}
+/* The extended argument of io_uring_enter. */
+struct ring_wait {
+  uint64_t other_fields[2];
+  uint64_t timeout_address;
+};
 
-INLINE long registers(int request, pid_t thread, struct user_regs_struct *r) {
-  return ptrace(request, thread, NT_PRSTATUS, &(struct iovec){r, sizeof *r});
-}
+/* The jobs that the command line can ask for, as bits. */
+enum job {
+  CLOCKS = 1,
+  SYNCS = 2,
+  FILES = 4
+};
 
-/* Reads the start of a file as a string, which is empty after an error. */
-INLINE char *read_text(const char *path, char *text, size_t size) {
-  int fd = open(path, O_RDONLY | O_CLOEXEC);
-  ssize_t count = fd < 0 ? 0 : read(fd, text, size - 1);
-  if (fd >= 0) close(fd);
-  text[count < 0 ? 0 : count] = 0;
-  return text;
-}
+struct process {
+  LIST_ENTRY(process) link;
+  pid_t id;
+  /* The open file /proc/ID/mem, or -1. It keeps working if the process changes its user or forbids access later. */
+  int memory;
+  /* The address of the stub's data, or 0 if the process has no stub that the tracer can reach. */
+  uint64_t stub_data;
+  /* Whether the process has inherited a stub that the tracer cannot reach. */
+  bool is_out_of_reach;
+  struct read_counts counted;
+  struct ring *rings;
+};
+
+/* What the tracer must undo when the current call returns (edits.c). */
+struct edits {
+  bool has_argument;
+  int argument;
+  uint64_t argument_value;
+  size_t stack_used;
+  struct memory_edit *memory;
+};
+
+enum wait_state {
+  NOT_FOLLOWED,
+  /* The thread is about to repeat its call. */
+  REWOUND,
+  REPEATING,
+  /* The repeated call has failed with EINTR, and the next stop shows why. */
+  INTERRUPTED_AGAIN,
+  /* The call would also fail with EINTR without a tracer. */
+  RIGHTLY_INTERRUPTED
+};
+
+/* A wait that only tracing has interrupted (waits.c). */
+struct repeated_wait {
+  enum wait_state state;
+  int64_t end;
+  bool is_end_unknown;
+  long timeout_result;
+  /* The ignored signals that have interrupted the wait, as a mask. */
+  uint64_t signals_seen;
+  struct user_regs_struct interrupted;
+  bool has_saved_mask;
+  uint64_t saved_mask;
+};
+
+/* Since when a thread has been asleep (sleeps.c). */
+struct sleep {
+  bool is_watched;
+  long number;
+  int64_t since;
+};
+
+struct thread {
+  LIST_ENTRY(thread) link;
+  pid_t id;
+  struct process *process;
+  /* The registers at the current stop, once machine_load has read them. */
+  struct user_regs_struct registers;
+  /* Whether the next CALL_STOP is the end of a call, and not a start. */
+  bool is_in_call;
+  void (*on_return)(struct thread *);
+  void (*on_alarm)(struct thread *);
+  int64_t alarm_time;
+  /* When the tracer began to hold the thread before a sync, or 0. */
+  int64_t held_since;
+  struct edits edits;
+  struct repeated_wait wait;
+  struct sleep sleep;
+  struct ring *registered_rings;
+};
+
+/* calls.c */
+enum test {
+  ALWAYS,
+  /* These three look at the low 32 bits of the argument. */
+  MASKED_EQUALS,
+  HAS_BITS,
+  ABOVE,
+  /* This one looks at all 64 bits. */
+  NOT_NULL
+};
+
+struct condition {
+  enum test test;
+  int argument;
+  uint32_t value;
+  uint32_t mask;
+};
+
+enum timeout_form {
+  NOT_A_WAIT,
+  NO_TIMEOUT,
+  IN_MILLISECONDS,
+  IN_TIMESPEC,
+  IN_RING_WAIT,
+  IN_RECEIVE_OPTION,
+  IN_SEND_OPTION
+};
+
+/* Where a call has its relative timeout, and what the call returns when that has passed. */
+struct timeout {
+  enum timeout_form form;
+  int argument;
+  long result;
+};
+
+struct call {
+  long number;
+  enum job job;
+  void (*on_start)(struct thread *);
+  struct condition conditions[2];
+  struct timeout timeout;
+};
+
+extern const struct call calls[];
+extern const size_t call_count;
+void calls_dispatch(struct thread *thread, unsigned jobs);
+const struct timeout *calls_timeout(long number);
 
 /* clocks.c */
-struct clock_report { int processes, current; uint64_t reads[2]; };
-extern struct skew skew;
+struct clock_report {
+  int process_count;
+  int current_count;
+  uint64_t wall_reads;
+  uint64_t monotonic_reads;
+};
+
+int64_t true_time(int clock);
+enum scale clocks_scale(int clock);
+bool clocks_are_true(void);
+int clocks_nearest(int64_t wrong_time);
+int64_t clocks_to_true(int clock, int64_t wrong_time);
+void clocks_adopt(struct process *process, uint64_t stub_data);
 void clocks_set(long jump_ms, int rate_percent);
-const char *clocks_adopt(pid_t process);
+void clocks_give_up(const char *reason);
+void clocks_give_up_for_reach(void);
 struct clock_report clocks_report(void);
-
-/* timeouts.c */
-int timeouts_convert(pid_t thread, struct user_regs_struct *r);
-void timeouts_restore(pid_t thread);
-
-/* syncs.c */
-extern long syncs_slowed, syncs_failed;
-void syncs_set(long delay_ms, int all_fail, int next_fails);
-void syncs_hold(pid_t thread);
-int64_t syncs_release(int64_t now);
-
-/* files.c */
-void files_see(pid_t program, pid_t thread, struct user_regs_struct *r);
 
 /* control.c */
 extern const char *control_folder;
+void control_begin(void);
 void control_read(void);
 void control_answer(void);
 void control_complain(const char *problem);
+void control_refuse_clocks(const char *reason);
+
+/* deadlines.c */
+bool deadlines_apply_to(const struct thread *thread);
+bool deadlines_convert(const struct thread *thread, uint64_t address, int clock, struct timespec *converted);
+void deadlines_futex(struct thread *thread);
+void deadlines_futex_lock_pi(struct thread *thread);
+void deadlines_futex_wait(struct thread *thread);
+void deadlines_futex_waitv(struct thread *thread);
+void deadlines_nanosleep(struct thread *thread);
+void deadlines_message_queue(struct thread *thread);
+void deadlines_timerfd(struct thread *thread);
+void deadlines_posix_timer(struct thread *thread);
+/* Stands for a clock that a call does not name. */
+#define UNKNOWN_CLOCK INT_MIN
+
+/* edits.c */
+uint64_t edits_push(struct thread *thread, const void *bytes, size_t size);
+void edits_point_argument(struct thread *thread, int argument, const void *bytes, size_t size);
+void edits_overwrite(struct thread *thread, uint64_t address, const void *bytes, size_t size);
+bool edits_cover(const struct thread *thread, uint64_t address);
+void edits_undo(struct thread *thread);
+void edits_forget(struct thread *thread);
+
+/* files.c */
+void files_write_at_position(struct thread *thread);
+void files_write_at_offset(struct thread *thread);
+void files_write_with_flags(struct thread *thread);
+void files_truncate(struct thread *thread);
+void files_sync(struct thread *thread);
+void files_map(struct thread *thread);
+void files_change_name(struct thread *thread);
+void files_lose_track(struct thread *thread);
+
+/* filter.c */
+bool filter_install(unsigned jobs);
+
+/* machine.c */
+extern const uint32_t machine_architecture;
+bool machine_load(struct thread *thread);
+bool machine_store(struct thread *thread);
+long machine_call(const struct thread *thread);
+uint64_t machine_argument(struct thread *thread, int index);
+void machine_set_argument(struct thread *thread, int index, uint64_t value);
+long machine_result(const struct thread *thread);
+void machine_set_result(struct thread *thread, long result);
+uint64_t machine_free_stack(const struct thread *thread);
+void machine_skip_call(struct thread *thread);
+void machine_rewind(struct thread *thread, long call);
+bool machine_recover_call(struct thread *thread);
+
+/* main.c */
+extern pid_t program_id;
+
+/* memory.c */
+struct layout {
+  uint64_t vdso;
+  uint64_t vdso_size;
+  uint64_t stack_end;
+};
+
+bool memory_open(struct process *process, struct layout *layout);
+bool memory_read(const struct process *process, uint64_t address, void *bytes, size_t size);
+bool memory_write(const struct process *process, uint64_t address, const void *bytes, size_t size);
+
+/* proc.c */
+#define STATUS_SIZE 8192
+char *read_text(const char *path, char *text, size_t size);
+char *proc_read(pid_t thread, const char *name, char *text, size_t size);
+long proc_field(const char *text, const char *label, int base, long fallback);
+char *proc_descriptor_info(pid_t thread, int descriptor, char *text, size_t size);
+
+/* rings.c */
+void rings_setup(struct thread *thread);
+void rings_map(struct thread *thread);
+void rings_register(struct thread *thread);
+void rings_resize(struct thread *thread);
+void rings_enter(struct thread *thread);
+void rings_inherit(struct process *child, const struct process *parent);
+void rings_forget(struct process *process);
+
+/* signals.c */
+bool signals_is_ignored(const struct thread *thread, int signal);
+bool signals_would_spin(const struct thread *thread, int signal);
+
+/* sleeps.c */
+void sleeps_sample(int64_t now);
+int64_t sleeps_start(const struct thread *thread);
+
+/* syncs.c */
+extern long syncs_slowed;
+extern long syncs_failed;
+void syncs_set(long delay_ms, bool fail_all);
+void syncs_fail_next(bool fails);
+void syncs_start(struct thread *thread);
+
+/* threads.c */
+LIST_HEAD(process_list, process);
+LIST_HEAD(thread_list, thread);
+extern struct process_list all_processes;
+extern struct thread_list all_threads;
+void *allocate(size_t size);
+struct thread *threads_find(pid_t id);
+struct thread *threads_add(pid_t id, pid_t process_id);
+void threads_forget(pid_t id);
+void threads_set_alarm(struct thread *thread, int64_t time, void (*on_alarm)(struct thread *));
+int64_t threads_ring_alarms(int64_t now);
+void threads_resume(struct thread *thread, int signal);
+
+/* tracer.c */
+void tracer_run(unsigned jobs);
+
+/* undumpable.c */
+bool undumpable_open(struct thread *thread, struct layout *layout);
+
+/* vdso.c */
+uint64_t vdso_find_stub(const struct process *process, const struct layout *layout);
+const char *vdso_install_stub(const struct process *process, const struct layout *layout);
+
+/* waits.c */
+void waits_see_signal(struct thread *thread, int signal);
+void waits_see_trap(struct thread *thread);
+void waits_see_pause(struct thread *thread);
+void waits_see_call_start(struct thread *thread);
+void waits_see_call_end(struct thread *thread);
+
+#endif

@@ -1,0 +1,148 @@
+/*
+ * The table of all system calls that the launcher knows. filter.c builds the seccomp filter from it, and the tracer dispatches by it.
+ *
+ * A row with a handler stops the program if the launcher has the row's job and all conditions hold. The first such row counts. Each
+ * stop costs the program two context switches, so the conditions are as narrow as possible.
+ *
+ * A row with a timeout stops nothing. It tells waits.c how to repeat a call that the kernel does not repeat after a signal.
+ */
+#include "launcher.h"
+
+#include <linux/futex.h>
+#include <sys/mman.h>
+#include <sys/timerfd.h>
+
+/* Older kernel headers lack these numbers. They are the same on x86-64 and arm64. */
+#define CALL_EPOLL_PWAIT2 441
+#define CALL_FUTEX_WAITV 449
+#define CALL_FUTEX_WAIT 455
+#define OPERATION_LOCK_PI2 13
+#define REGISTER_RING_DESCRIPTORS 20
+#define REGISTER_RESIZE_RINGS 33
+#define REGISTER_OPERATION_MASK 0x7fffffffU
+#define RING_ENTRIES_OFFSET 0x10000000U
+
+/* clang-format off */
+#define IS_SET(index) {.test = NOT_NULL, .argument = (index)}
+#define HAS(index, bits) {.test = HAS_BITS, .argument = (index), .value = (bits)}
+#define EXCEEDS(index, limit) {.test = ABOVE, .argument = (index), .value = (limit)}
+#define EQUALS(index, bits, wanted) {.test = MASKED_EQUALS, .argument = (index), .mask = (bits), .value = (wanted)}
+#define FUTEX_OPERATION(operation) EQUALS(1, FUTEX_CMD_MASK, operation)
+
+const struct call calls[] = {
+  /* Waits and timers with an absolute deadline */
+  {SYS_futex,             CLOCKS, deadlines_futex,         .conditions = {FUTEX_OPERATION(FUTEX_WAIT_BITSET), IS_SET(3)}},
+  {SYS_futex,             CLOCKS, deadlines_futex,         .conditions = {FUTEX_OPERATION(FUTEX_WAIT_REQUEUE_PI), IS_SET(3)}},
+  {SYS_futex,             CLOCKS, deadlines_futex,         .conditions = {FUTEX_OPERATION(OPERATION_LOCK_PI2), IS_SET(3)}},
+  {SYS_futex,             CLOCKS, deadlines_futex_lock_pi, .conditions = {FUTEX_OPERATION(FUTEX_LOCK_PI), IS_SET(3)}},
+  {CALL_FUTEX_WAIT,       CLOCKS, deadlines_futex_wait,    .conditions = {IS_SET(4)}},
+  {CALL_FUTEX_WAITV,      CLOCKS, deadlines_futex_waitv,   .conditions = {IS_SET(3)}},
+  {SYS_clock_nanosleep,   CLOCKS, deadlines_nanosleep,     .conditions = {HAS(1, TIMER_ABSTIME)}},
+  {SYS_timer_settime,     CLOCKS, deadlines_posix_timer,   .conditions = {HAS(1, TIMER_ABSTIME)}},
+  {SYS_timerfd_settime,   CLOCKS, deadlines_timerfd,       .conditions = {HAS(1, TFD_TIMER_ABSTIME)}},
+  {SYS_mq_timedsend,      CLOCKS, deadlines_message_queue, .conditions = {IS_SET(4)}},
+  {SYS_mq_timedreceive,   CLOCKS, deadlines_message_queue, .conditions = {IS_SET(4)}},
+
+  /* io_uring, whose deadlines are in shared memory */
+  {SYS_io_uring_setup,    CLOCKS, .on_start = rings_setup},
+  {SYS_mmap,              CLOCKS, rings_map,               .conditions = {HAS(3, MAP_SHARED), EQUALS(5, ~RING_ENTRIES_OFFSET, 0)}},
+  {SYS_io_uring_register, CLOCKS, rings_register,          .conditions = {EQUALS(1, REGISTER_OPERATION_MASK, REGISTER_RING_DESCRIPTORS)}},
+  {SYS_io_uring_register, CLOCKS, rings_resize,            .conditions = {EQUALS(1, REGISTER_OPERATION_MASK, REGISTER_RESIZE_RINGS)}},
+  {SYS_io_uring_enter,    CLOCKS, rings_enter,             .conditions = {EXCEEDS(1, 0)}},
+  {SYS_io_uring_enter,    CLOCKS, rings_enter,             .conditions = {HAS(3, ENTER_ABSOLUTE_TIMER)}},
+
+  /* Syncs that may be slow or fail */
+  {SYS_fsync,             SYNCS, .on_start = syncs_start},
+  {SYS_fdatasync,         SYNCS, .on_start = syncs_start},
+  {SYS_msync,             SYNCS, .on_start = syncs_start},
+
+  /* Calls that may change or sync a file, except writes to the standard streams */
+  {SYS_write,             FILES, files_write_at_position,  .conditions = {EXCEEDS(0, STDERR_FILENO)}},
+  {SYS_writev,            FILES, files_write_at_position,  .conditions = {EXCEEDS(0, STDERR_FILENO)}},
+  {SYS_mmap,              FILES, files_map,                .conditions = {HAS(3, MAP_SHARED)}},
+  {SYS_pwrite64,          FILES, .on_start = files_write_at_offset},
+  {SYS_pwritev,           FILES, .on_start = files_write_at_offset},
+  {SYS_pwritev2,          FILES, .on_start = files_write_with_flags},
+  {SYS_ftruncate,         FILES, .on_start = files_truncate},
+  {SYS_fsync,             FILES, .on_start = files_sync},
+  {SYS_fdatasync,         FILES, .on_start = files_sync},
+  {SYS_renameat,          FILES, .on_start = files_change_name},
+  {SYS_renameat2,         FILES, .on_start = files_change_name},
+  {SYS_unlinkat,          FILES, .on_start = files_change_name},
+#if defined(__x86_64__)
+  {SYS_rename,            FILES, .on_start = files_change_name},
+  {SYS_unlink,            FILES, .on_start = files_change_name},
+#endif
+  {SYS_sync,              FILES, .on_start = files_lose_track},
+  {SYS_syncfs,            FILES, .on_start = files_lose_track},
+  {SYS_io_uring_setup,    FILES, .on_start = files_lose_track},
+
+  /* Waits that fail with EINTR even if no signal handler runs; see signal(7) */
+#if defined(__x86_64__)
+  {SYS_epoll_wait,        .timeout = {IN_MILLISECONDS,   3, 0}},
+#endif
+  {SYS_epoll_pwait,       .timeout = {IN_MILLISECONDS,   3, 0}},
+  {CALL_EPOLL_PWAIT2,     .timeout = {IN_TIMESPEC,       3, 0}},
+  {SYS_rt_sigtimedwait,   .timeout = {IN_TIMESPEC,       2, -EAGAIN}},
+  {SYS_semop,             .timeout = {NO_TIMEOUT,        0, 0}},
+  {SYS_semtimedop,        .timeout = {IN_TIMESPEC,       3, -EAGAIN}},
+  {SYS_io_getevents,      .timeout = {IN_TIMESPEC,       4, 0}},
+  {SYS_io_uring_enter,    .timeout = {IN_RING_WAIT,      4, -ETIME}},
+  {SYS_accept,            .timeout = {IN_RECEIVE_OPTION, 0, -EAGAIN}},
+  {SYS_accept4,           .timeout = {IN_RECEIVE_OPTION, 0, -EAGAIN}},
+  {SYS_read,              .timeout = {IN_RECEIVE_OPTION, 0, -EAGAIN}},
+  {SYS_readv,             .timeout = {IN_RECEIVE_OPTION, 0, -EAGAIN}},
+  {SYS_recvfrom,          .timeout = {IN_RECEIVE_OPTION, 0, -EAGAIN}},
+  {SYS_recvmsg,           .timeout = {IN_RECEIVE_OPTION, 0, -EAGAIN}},
+  {SYS_recvmmsg,          .timeout = {IN_RECEIVE_OPTION, 0, -EAGAIN}},
+  {SYS_connect,           .timeout = {IN_SEND_OPTION,    0, -EINPROGRESS}},
+  {SYS_write,             .timeout = {IN_SEND_OPTION,    0, -EAGAIN}},
+  {SYS_writev,            .timeout = {IN_SEND_OPTION,    0, -EAGAIN}},
+  {SYS_sendto,            .timeout = {IN_SEND_OPTION,    0, -EAGAIN}},
+  {SYS_sendmsg,           .timeout = {IN_SEND_OPTION,    0, -EAGAIN}},
+  {SYS_sendmmsg,          .timeout = {IN_SEND_OPTION,    0, -EAGAIN}},
+  {SYS_sendfile,          .timeout = {IN_SEND_OPTION,    0, -EAGAIN}},
+};
+/* clang-format on */
+
+const size_t call_count = COUNT_OF(calls);
+
+static bool holds(const struct condition *condition, struct thread *thread) {
+  uint64_t argument = machine_argument(thread, condition->argument);
+  switch (condition->test) {
+  case MASKED_EQUALS:
+    return (argument & condition->mask) == condition->value;
+  case HAS_BITS:
+    return argument & condition->value;
+  case ABOVE:
+    return (uint32_t)argument > condition->value;
+  case NOT_NULL:
+    return argument != 0;
+  default:
+    return true;
+  }
+}
+
+static bool matches(const struct call *call, struct thread *thread) {
+  return call->number == machine_call(thread) && holds(&call->conditions[0], thread) && holds(&call->conditions[1], thread);
+}
+
+/* Runs the handler for a thread that the filter has stopped. */
+void calls_dispatch(struct thread *thread, unsigned jobs) {
+  for (size_t row = 0; row < call_count; row++) {
+    if ((calls[row].job & jobs) && matches(&calls[row], thread)) {
+      calls[row].on_start(thread);
+      return;
+    }
+  }
+}
+
+/* Returns null if the call is not one of the waits. */
+const struct timeout *calls_timeout(long number) {
+  for (size_t row = 0; row < call_count; row++) {
+    if (calls[row].number == number && calls[row].timeout.form != NOT_A_WAIT) {
+      return &calls[row].timeout;
+    }
+  }
+  return NULL;
+}

@@ -1,0 +1,98 @@
+/* Changes what the kernel sees of one system call, and undoes the changes when the call returns. The program sees none of them. */
+#include "launcher.h"
+
+#define STACK_ALIGNMENT 16
+#define EDIT_SIZE_MAX sizeof(struct timespec)
+
+struct memory_edit {
+  struct memory_edit *next;
+  uint64_t address;
+  size_t size;
+  char original[EDIT_SIZE_MAX];
+  char written[EDIT_SIZE_MAX];
+};
+
+static void give_up_unless_killed(struct thread *thread) {
+  if (machine_load(thread)) {
+    clocks_give_up("the launcher cannot write to the memory of one of its processes");
+  }
+}
+
+/* Copies bytes to the unused part of the thread's stack, where they last until the call returns. Returns their address, or 0. */
+uint64_t edits_push(struct thread *thread, const void *bytes, size_t size) {
+  uint64_t top = machine_free_stack(thread);
+  uint64_t address = (top - thread->edits.stack_used - size) / STACK_ALIGNMENT * STACK_ALIGNMENT;
+  if (!memory_write(thread->process, address, bytes, size)) {
+    give_up_unless_killed(thread);
+    return 0;
+  }
+  thread->edits.stack_used = top - address;
+  thread->on_return = edits_undo;
+  return address;
+}
+
+/* Points an argument at a copy of the bytes. A call can have one such argument, and not its first, which arm64 uses for the result. */
+void edits_point_argument(struct thread *thread, int argument, const void *bytes, size_t size) {
+  uint64_t address = edits_push(thread, bytes, size);
+  if (!address) {
+    return;
+  }
+  thread->edits.has_argument = true;
+  thread->edits.argument = argument;
+  thread->edits.argument_value = machine_argument(thread, argument);
+  machine_set_argument(thread, argument, address);
+  machine_store(thread);
+}
+
+/* Overwrites at most EDIT_SIZE_MAX bytes of the program's own data. Other threads can see that, so a copy is better if possible. */
+void edits_overwrite(struct thread *thread, uint64_t address, const void *bytes, size_t size) {
+  struct memory_edit *edit = allocate(sizeof *edit);
+  if (!memory_read(thread->process, address, edit->original, size) || !memory_write(thread->process, address, bytes, size)) {
+    free(edit);
+    give_up_unless_killed(thread);
+    return;
+  }
+  memcpy(edit->written, bytes, size);
+  edit->address = address;
+  edit->size = size;
+  edit->next = thread->edits.memory;
+  thread->edits.memory = edit;
+  thread->on_return = edits_undo;
+}
+
+bool edits_cover(const struct thread *thread, uint64_t address) {
+  for (const struct memory_edit *edit = thread->edits.memory; edit; edit = edit->next) {
+    if (edit->address == address) {
+      return true;
+    }
+  }
+  return false;
+}
+
+/* Another thread may have used the memory for something else since the edit. */
+static void undo_if_untouched(const struct process *process, const struct memory_edit *edit) {
+  char present[EDIT_SIZE_MAX];
+  if (memory_read(process, edit->address, present, edit->size) && memcmp(present, edit->written, edit->size) == 0) {
+    memory_write(process, edit->address, edit->original, edit->size);
+  }
+}
+
+void edits_undo(struct thread *thread) {
+  if (thread->edits.has_argument) {
+    machine_set_argument(thread, thread->edits.argument, thread->edits.argument_value);
+    machine_store(thread);
+  }
+  for (const struct memory_edit *edit = thread->edits.memory; edit; edit = edit->next) {
+    undo_if_untouched(thread->process, edit);
+  }
+  edits_forget(thread);
+}
+
+void edits_forget(struct thread *thread) {
+  while (thread->edits.memory) {
+    struct memory_edit *edit = thread->edits.memory;
+    thread->edits.memory = edit->next;
+    free(edit);
+  }
+  thread->edits = (struct edits){0};
+}

@@ -1,0 +1,34 @@
+/* Says what a signal would do to the program without a tracer. */
+#include "launcher.h"
+
+static bool is_listed(const char *status, const char *label, int signal) {
+  return ((uint64_t)proc_field(status, label, 16, 0) >> (signal - 1)) & 1;
+}
+
+static bool is_ignored_by_default(const struct thread *thread, int signal) {
+  /* Process 1 gets only the signals that it handles. */
+  if (thread->process->id == 1) {
+    return signal != SIGSTOP;
+  }
+  return signal == SIGCHLD || signal == SIGWINCH || signal == SIGURG || signal == SIGCONT;
+}
+
+bool signals_is_ignored(const struct thread *thread, int signal) {
+  char status[STATUS_SIZE];
+  proc_read(thread->id, "status", status, sizeof status);
+  if (!*status || is_listed(status, "\nSigCgt:", signal)) {
+    return false;
+  }
+  return is_listed(status, "\nSigIgn:", signal) || is_ignored_by_default(thread, signal);
+}
+
+/* The kernel does not end a traced process 1 for a bad instruction or address, so the thread would repeat it for ever. */
+bool signals_would_spin(const struct thread *thread, int signal) {
+  bool is_fault = signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE;
+  if (thread->process->id != 1 || !is_fault) {
+    return false;
+  }
+  siginfo_t cause;
+  bool is_from_kernel = ptrace(PTRACE_GETSIGINFO, thread->id, 0, &cause) == 0 && cause.si_code > 0;
+  return is_from_kernel && signals_is_ignored(thread, signal);
+}
