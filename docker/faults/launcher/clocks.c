@@ -56,7 +56,7 @@ static int64_t distance_from_now(int clock, int64_t wrong_time) {
   return llabs(wrong_time - now - skew_offset(&skew, clocks_scale(clock), now));
 }
 
-/* Returns the clock from which a deadline most likely comes. The wall clock is decades away from the others, which convert alike. */
+/* Returns the clock from which a deadline most likely comes. The wall clock is decades away from the others. */
 int clocks_nearest(int64_t wrong_time) {
   static const int others[] = {CLOCK_BOOTTIME, CLOCK_REALTIME};
   int nearest = CLOCK_MONOTONIC;
@@ -140,13 +140,24 @@ static void await_coarse_clocks(void) {
   }
 }
 
+/* CLOCK_BOOTTIME equals CLOCK_MONOTONIC until the machine is first suspended. It must stay equal, or clocks_nearest could not choose. */
+static void align_boottime(void) {
+  int64_t time = skew.bends[SCALE_BOOTTIME].time;
+  if (skew.bends[SCALE_MONOTONIC].time <= time && time <= true_time(CLOCK_MONOTONIC)) {
+    skew.bends[SCALE_BOOTTIME] = skew.bends[SCALE_MONOTONIC];
+  }
+}
+
 /* When a drift ends, the wall clock becomes right again. The monotonic clocks keep their offset, because they must not go back. */
 static void change_gain(int32_t gain) {
+  /* Offsets are rounded down. Without this nanosecond, the same reading of a coarse clock could give an earlier time than before. */
+  int64_t rounding = skew.gain_after ? 1 : 0;
   for (enum scale scale = 0; scale < SCALE_COUNT; scale++) {
     int64_t now = true_time(clock_of_scale[scale]);
-    int64_t offset = !gain && is_wall_scale(scale) ? current_jump : skew_offset(&skew, scale, now);
+    int64_t offset = !gain && is_wall_scale(scale) ? current_jump : skew_offset(&skew, scale, now) + rounding;
     skew.bends[scale] = (struct bend){now, offset};
   }
+  align_boottime();
   skew.gain_before = skew.gain_after;
   skew.gain_after = gain;
 }

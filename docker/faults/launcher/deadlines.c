@@ -9,6 +9,13 @@
 /* A later deadline means "never", and would overflow in nanoseconds. */
 #define SECONDS_MAX 8000000000L
 
+/* A POSIX timer. Neither fork nor exec keeps it. */
+struct timer {
+  struct timer *next;
+  int id;
+  int clock;
+};
+
 /* Returns whether the thread's deadlines need a conversion now. */
 bool deadlines_apply_to(const struct thread *thread) {
   if (thread->process->is_out_of_reach) {
@@ -88,28 +95,53 @@ void deadlines_timerfd(struct thread *thread) {
   }
 }
 
-/* The list can be long, and some kernels do not have it. */
-static int clock_of_posix_timer(pid_t process, int timer) {
-  char path[64];
-  snprintf(path, sizeof path, "/proc/%d/timers", process);
-  FILE *list = fopen(path, "re");
-  if (!list) {
-    return UNKNOWN_CLOCK;
+static void finish_timer_create(struct thread *thread) {
+  struct process *process = thread->process;
+  int id;
+  if (machine_result(thread) < 0 || !memory_read(process, machine_argument(thread, 2), &id, sizeof id)) {
+    return;
   }
-  int clock = UNKNOWN_CLOCK;
-  int listed_timer = -1;
-  char line[128];
-  while (clock == UNKNOWN_CLOCK && fgets(line, sizeof line, list)) {
-    if (sscanf(line, "ID: %d", &listed_timer) != 1 && listed_timer == timer) {
-      clock = proc_field(line, "ClockID:", 10, UNKNOWN_CLOCK);
-    }
-  }
-  fclose(list);
-  return clock;
+  struct timer *timer = allocate(sizeof *timer);
+  *timer = (struct timer){process->timers, id, thread->clock_of_new_timer};
+  process->timers = timer;
 }
 
-void deadlines_posix_timer(struct thread *thread) {
-  if (deadlines_apply_to(thread)) {
-    convert_timer(thread, clock_of_posix_timer(thread->process->id, machine_argument(thread, 0)));
+/* Notes the clock of a POSIX timer, which timer_settime does not name. */
+void deadlines_timer_create(struct thread *thread) {
+  thread->clock_of_new_timer = machine_argument(thread, 0);
+  thread->on_return = finish_timer_create;
+}
+
+/* Returns the link that points to the timer, or the null link at the end of the list. */
+static struct timer **find_timer(struct process *process, int id) {
+  struct timer **link = &process->timers;
+  while (*link && (*link)->id != id) {
+    link = &(*link)->next;
+  }
+  return link;
+}
+
+static void remove_timer(struct timer **link) {
+  struct timer *timer = *link;
+  if (timer) {
+    *link = timer->next;
+    free(timer);
+  }
+}
+
+void deadlines_timer_delete(struct thread *thread) {
+  remove_timer(find_timer(thread->process, machine_argument(thread, 0)));
+}
+
+void deadlines_timer_settime(struct thread *thread) {
+  const struct timer *timer = *find_timer(thread->process, machine_argument(thread, 0));
+  if (deadlines_apply_to(thread) && timer) {
+    convert_timer(thread, timer->clock);
+  }
+}
+
+void deadlines_forget(struct process *process) {
+  while (process->timers) {
+    remove_timer(&process->timers);
   }
 }

@@ -116,7 +116,7 @@ static void keep_synced(const struct disk_file *file) {
 
 /* Notes a change that begins at the offset. O_APPEND moves a write to the end, but not a truncation. Returns whether it was noted. */
 static bool see_change(struct thread *thread, off_t offset, bool is_write) {
-  struct disk_file file;
+  struct disk_file file = {0};
   if (!find_disk_file(thread, 0, &file) || !survives(thread)) {
     return false;
   }
@@ -156,14 +156,14 @@ void files_truncate(struct thread *thread) {
 }
 
 void files_sync(struct thread *thread) {
-  struct disk_file file;
+  struct disk_file file = {0};
   if (find_disk_file(thread, 0, &file) && survives(thread) && S_ISREG(file.status.st_mode)) {
     keep_synced(&file);
   }
 }
 
 void files_map(struct thread *thread) {
-  struct disk_file file;
+  struct disk_file file = {0};
   if (find_disk_file(thread, 4, &file)) {
     mark("synced/unknown");
   }

@@ -57,6 +57,7 @@ struct process {
   bool is_out_of_reach;
   struct read_counts counted;
   struct ring *rings;
+  struct timer *timers;
 };
 
 /* What the tracer must undo when the current call returns (edits.c). */
@@ -116,6 +117,8 @@ struct thread {
   struct repeated_wait wait;
   struct sleep sleep;
   struct ring *registered_rings;
+  /* The first argument of a running timer_create, which its result overwrites on arm64. */
+  int clock_of_new_timer;
 };
 
 /* calls.c */
@@ -203,7 +206,10 @@ void deadlines_futex_waitv(struct thread *thread);
 void deadlines_nanosleep(struct thread *thread);
 void deadlines_message_queue(struct thread *thread);
 void deadlines_timerfd(struct thread *thread);
-void deadlines_posix_timer(struct thread *thread);
+void deadlines_timer_create(struct thread *thread);
+void deadlines_timer_settime(struct thread *thread);
+void deadlines_timer_delete(struct thread *thread);
+void deadlines_forget(struct process *process);
 /* Stands for a clock that a call does not name. */
 #define UNKNOWN_CLOCK INT_MIN
 

@@ -36,6 +36,7 @@ static void forget_process(struct process *process) {
     close(process->memory);
   }
   rings_forget(process);
+  deadlines_forget(process);
   LIST_REMOVE(process, link);
   free(process);
 }
