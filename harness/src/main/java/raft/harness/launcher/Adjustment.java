@@ -79,7 +79,12 @@ public final class Adjustment {
                         : found(Status.INDETERMINATE, "does not show its clocks and syncs now");
     }
 
-    private @Nullable FaultOutcome judge(Launcher.Seen from, Launcher.Seen to, boolean late) {
+    private @Nullable FaultOutcome judge(Launcher.Seen from, Launcher.Seen to, boolean late)
+            throws IOException {
+        String refusal = action instanceof FaultAction.Clock ? launcher.whyTrueClock() : "";
+        if (!refusal.isEmpty()) {
+            return found(Status.SKIPPED, "must keep the true time, because " + refusal);
+        }
         String has = "has " + launcher.words(action);
         if (action instanceof FaultAction.Clock && !to.hasWantedClock()) {
             return late

@@ -59,6 +59,7 @@ public final class Launcher {
     private final Set<Long> failures = new TreeSet<>();
     private long failure;
     private long number;
+    private @Nullable String whyTrueClockAtFirst;
 
     public Launcher(Folder folder, Needs needs) {
         this.folder = folder;
@@ -103,12 +104,33 @@ public final class Launcher {
      */
     public String whyNot(FaultAction action) {
         try {
-            return (action instanceof FaultAction.Clock ? needs.clocks() : needs.syncs())
-                    ? folder.read("problem").strip()
-                    : Needs.UNPREPARED;
+            boolean isClock = action instanceof FaultAction.Clock;
+            if (!(isClock ? needs.clocks() : needs.syncs())) {
+                return Needs.UNPREPARED;
+            }
+            String problem = folder.read("problem").strip();
+            return problem.isEmpty() && isClock ? whyNoClockFaults() : problem;
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
+    }
+
+    /**
+     * Keeps its first answer, because the lab neither injects nor heals an impossible fault on any
+     * node. {@link Adjustment} reports a reason that appears later, for this node only.
+     */
+    private synchronized String whyNoClockFaults() throws IOException {
+        if (whyTrueClockAtFirst == null) {
+            whyTrueClockAtFirst = whyTrueClock();
+        }
+        return whyTrueClockAtFirst.isEmpty()
+                ? ""
+                : "the program must keep the true time, because " + whyTrueClockAtFirst;
+    }
+
+    /** Returns why the launcher leaves the clocks right whatever is wanted, or "". */
+    String whyTrueClock() throws IOException {
+        return folder.read("true-clock").strip();
     }
 
     /**
