@@ -16,6 +16,8 @@ import java.util.regex.Pattern;
 /** Runs {@code .ci/lint} in a small repository. */
 final class LintTest {
     private static final String BAD_SHELL = "rm $1";
+    private static final String BAD_C =
+            "int last(void) {\n  int two[2] = {0};\n  return two[2];\n}\n";
     private static final String UNTYPED = "def twice(number):\n    return 2 * number\n";
 
     @TempDir private Path clone;
@@ -24,11 +26,14 @@ final class LintTest {
     void makeRepository() throws Exception {
         assumeTrue(
                 "required".equals(System.getenv("RAFT_LINTERS"))
-                        || run("command -v shellcheck && command -v flake8 && command -v mypy")
+                        || run("command -v shellcheck && command -v flake8 && command -v mypy &&"
+                                        + " command -v clang-format && command -v cppcheck")
                                 .endsWith("status 0"),
-                "needs shellcheck, flake8 and mypy");
-        write(".ci/exempt", ".ci/lint\nraft\nold\nold.py\nm/src/test/java/OldTest.java\n");
+                "needs shellcheck, flake8, mypy, clang-format and cppcheck");
+        write(".ci/exempt", ".ci/lint\nraft\nold\nold.c\nold.py\nm/src/test/java/OldTest.java\n");
         Files.copy(CommandRun.HOME.resolve(".ci/lint"), clone.resolve(".ci/lint"));
+        Files.copy(CommandRun.HOME.resolve(".clang-format"), clone.resolve(".clang-format"));
+        write("old.c", BAD_C);
         FakeMac.program(clone.resolve("old"), BAD_SHELL);
         write("old.py", "import os\n" + UNTYPED);
         write("m/src/test/untyped.py", UNTYPED);
@@ -37,7 +42,7 @@ final class LintTest {
 
     @Test
     void exemptFilesAndUntypedTestsPass() throws Exception {
-        assertThat(run("bash .ci/lint shell python")).isEqualTo("status 0");
+        assertThat(run("bash .ci/lint shell python c")).isEqualTo("status 0");
     }
 
     @Test
@@ -56,6 +61,23 @@ final class LintTest {
                 .contains(
                         "unused.py:1:1: F401",
                         "examples/new.py:1: error: Function is missing a type annotation")
+                .endsWith("status 1");
+    }
+
+    @Test
+    void newCMustBeFormatted() throws Exception {
+        write("tools/dense.h", "int one(void) { int n = 0; n++; return n; }\n");
+        assertThat(run("bash .ci/lint c"))
+                .contains("tools/dense.h", "run .ci/format")
+                .endsWith("status 1");
+    }
+
+    @Test
+    void newCIsAnalysed() throws Exception {
+        write("tools/new.c", BAD_C);
+        assertThat(run("bash .ci/lint c"))
+                .contains("tools/new.c", "arrayIndexOutOfBounds")
+                .doesNotContain("old.c", "run .ci/format")
                 .endsWith("status 1");
     }
 
