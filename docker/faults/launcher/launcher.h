@@ -74,8 +74,6 @@ enum wait_state {
   /* The thread is about to repeat its call. */
   REWOUND,
   REPEATING,
-  /* The repeated call has failed with EINTR, and the next stop shows why. */
-  INTERRUPTED_AGAIN,
   /* The call would also fail with EINTR without a tracer. */
   RIGHTLY_INTERRUPTED
 };
@@ -88,7 +86,9 @@ struct repeated_wait {
   long timeout_result;
   /* The ignored signals that have interrupted the wait, as a mask. */
   uint64_t signals_seen;
+  /* The registers with which the call fails, and those with which it starts again. */
   struct user_regs_struct interrupted;
+  struct user_regs_struct rewound;
   bool has_saved_mask;
   uint64_t saved_mask;
 };
@@ -280,6 +280,7 @@ void rings_forget(struct process *process);
 
 /* signals.c */
 bool signals_is_ignored(const struct thread *thread, int signal);
+bool signals_may_lose_sigchld(const struct thread *thread);
 bool signals_would_spin(const struct thread *thread, int signal);
 
 /* sleeps.c */
@@ -301,6 +302,8 @@ extern struct thread_list all_threads;
 void *allocate(size_t size);
 struct thread *threads_find(pid_t id);
 struct thread *threads_add(pid_t id, pid_t process_id);
+void threads_note_fork(const struct thread *forker, pid_t child);
+struct thread *threads_take_forker(pid_t child);
 void threads_forget(pid_t id);
 void threads_set_alarm(struct thread *thread, int64_t time, void (*on_alarm)(struct thread *));
 int64_t threads_ring_alarms(int64_t now);
@@ -318,6 +321,7 @@ const char *vdso_install_stub(const struct process *process, const struct layout
 
 /* waits.c */
 void waits_see_signal(struct thread *thread, int signal);
+void waits_see_child_end(const struct thread *forker);
 void waits_see_trap(struct thread *thread);
 void waits_see_pause(struct thread *thread);
 void waits_see_call_start(struct thread *thread);

@@ -22,6 +22,14 @@ bool signals_is_ignored(const struct thread *thread, int signal) {
   return is_listed(status, "\nSigIgn:", signal) || is_ignored_by_default(thread, signal);
 }
 
+/* Returns whether an ignored SIGCHLD wakes the thread, and another thread could take it. With SIG_IGN, the kernel sends none. */
+bool signals_may_lose_sigchld(const struct thread *thread) {
+  char status[STATUS_SIZE];
+  proc_read(thread->id, "status", status, sizeof status);
+  bool is_default = !is_listed(status, "\nSigCgt:", SIGCHLD) && !is_listed(status, "\nSigIgn:", SIGCHLD);
+  return is_default && !is_listed(status, "\nSigBlk:", SIGCHLD) && proc_field(status, "\nThreads:", 10, 1) > 1;
+}
+
 /* The kernel does not end a traced process 1 for a bad instruction or address, so the thread would repeat it for ever. */
 bool signals_would_spin(const struct thread *thread, int signal) {
   bool is_fault = signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE;

@@ -1,12 +1,14 @@
 /* The tracer's records of threads and processes, and the threads' alarms. */
 #include "launcher.h"
 
-/* The kernel's PID_MAX_LIMIT. Only the used pages of the index take memory. */
+/* The kernel's PID_MAX_LIMIT. Only the used pages of an index take memory. */
 #define THREAD_ID_LIMIT (1 << 22)
 
 struct process_list all_processes;
 struct thread_list all_threads;
 static struct thread *by_id[THREAD_ID_LIMIT];
+/* The tracer may see a fork before it sees the child, so this is not a part of the child's record. */
+static pid_t forker_by_id[THREAD_ID_LIMIT];
 static int64_t next_alarm_time = NEVER;
 
 /* Returns zeroed memory. Without memory the tracer ends, and the kernel kills the program. */
@@ -51,6 +53,19 @@ struct thread *threads_add(pid_t id, pid_t process_id) {
   LIST_INSERT_HEAD(&all_threads, thread, link);
   by_id[id] = thread;
   return thread;
+}
+
+void threads_note_fork(const struct thread *forker, pid_t child) {
+  forker_by_id[child] = forker->id;
+}
+
+/* Returns the thread that has forked the child, or null, and forgets that. */
+struct thread *threads_take_forker(pid_t child) {
+  struct thread *forker = threads_find(forker_by_id[child]);
+  if (forker) {
+    forker_by_id[child] = 0;
+  }
+  return forker;
 }
 
 /* The kernel reports the end of a process's first thread last, so the record of the process goes with that thread. */

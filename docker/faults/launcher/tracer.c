@@ -116,6 +116,24 @@ static void see_event_stop(struct thread *thread, int signal) {
   }
 }
 
+static void see_fork(struct thread *thread) {
+  unsigned long child;
+  if (ptrace(PTRACE_GETEVENTMSG, thread->id, 0, &child) == 0) {
+    threads_note_fork(thread, child);
+  }
+  /* The child's SIGCHLD will wake this thread. */
+  thread->sleep.is_watched = true;
+  threads_resume(thread, 0);
+}
+
+static void see_end(pid_t id) {
+  const struct thread *forker = threads_take_forker(id);
+  if (forker) {
+    waits_see_child_end(forker);
+  }
+  threads_forget(id);
+}
+
 static void see_stop(pid_t id, int event, int signal) {
   struct thread *thread = event == PTRACE_EVENT_EXEC ? see_exec(id) : threads_find(id);
   if (!thread) {
@@ -125,9 +143,9 @@ static void see_stop(pid_t id, int event, int signal) {
     see_filtered_call(thread);
   } else if (event == PTRACE_EVENT_STOP) {
     see_event_stop(thread, signal);
+  } else if (event == PTRACE_EVENT_FORK || event == PTRACE_EVENT_VFORK) {
+    see_fork(thread);
   } else if (event) {
-    /* The SIGCHLD of a child wakes the thread that has forked it. */
-    thread->sleep.is_watched |= event == PTRACE_EVENT_FORK || event == PTRACE_EVENT_VFORK;
     threads_resume(thread, 0);
   } else if (signal == CALL_STOP) {
     see_call_stop(thread);
@@ -168,7 +186,7 @@ void tracer_run(unsigned jobs) {
     } else if (WIFSTOPPED(status)) {
       see_stop(id, status >> 16, WSTOPSIG(status));
     } else {
-      threads_forget(id);
+      see_end(id);
     }
   }
 }

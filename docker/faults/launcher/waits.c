@@ -87,8 +87,10 @@ static void plan_end(struct thread *thread, const struct timeout *timeout) {
   thread->sleep.is_watched = true;
 }
 
-static bool was_interrupted(struct thread *thread) {
-  return machine_load(thread) && machine_result(thread) == -EINTR;
+static void rewind_call(struct thread *thread) {
+  thread->registers = thread->wait.rewound;
+  machine_store(thread);
+  thread->wait.state = REWOUND;
 }
 
 /* Takes a thread whose call has failed with EINTR only because of the tracer. */
@@ -98,13 +100,11 @@ static void repeat_call(struct thread *thread) {
   if (!timeout || !machine_recover_call(thread)) {
     return;
   }
-  if (thread->wait.state == NOT_FOLLOWED) {
-    plan_end(thread, timeout);
-  }
-  thread->wait.interrupted = interrupted;
-  thread->wait.state = REWOUND;
+  plan_end(thread, timeout);
   machine_rewind(thread, machine_call(thread));
-  machine_store(thread);
+  thread->wait.interrupted = interrupted;
+  thread->wait.rewound = thread->registers;
+  rewind_call(thread);
 }
 
 /* Takes a thread whose call would also fail with EINTR without a tracer. */
@@ -117,7 +117,7 @@ static void let_call_fail(struct thread *thread) {
 }
 
 static bool is_undecided(struct thread *thread) {
-  return (thread->wait.state == NOT_FOLLOWED || thread->wait.state == INTERRUPTED_AGAIN) && was_interrupted(thread);
+  return thread->wait.state == NOT_FOLLOWED && machine_load(thread) && machine_result(thread) == -EINTR;
 }
 
 void waits_see_signal(struct thread *thread, int signal) {
@@ -127,7 +127,7 @@ void waits_see_signal(struct thread *thread, int signal) {
   }
   if (!signals_is_ignored(thread, signal)) {
     /* A handler changes the registers, so later stops cannot mistake the call for an undecided one. A pause comes as its own stop. */
-    if (thread->wait.state != NOT_FOLLOWED) {
+    if (is_rewound) {
       let_call_fail(thread);
     }
     return;
@@ -138,7 +138,17 @@ void waits_see_signal(struct thread *thread, int signal) {
   thread->wait.signals_seen |= 1ULL << (signal - 1);
 }
 
-/* SIGCONT wakes every traced thread, even if the program was not paused. */
+/*
+ * The SIGCHLD of a child wakes the thread that has forked it. If the tracer resumed another thread now, that one could take the signal,
+ * and the woken thread would return with EINTR without a stop. The interrupt makes it stop in any case.
+ */
+void waits_see_child_end(const struct thread *forker) {
+  if (signals_may_lose_sigchld(forker)) {
+    ptrace(PTRACE_INTERRUPT, forker->id, 0, 0);
+  }
+}
+
+/* Takes a thread that the tracer has interrupted, or SIGCONT. That wakes every traced thread, even if the program was not paused. */
 void waits_see_trap(struct thread *thread) {
   if (is_undecided(thread)) {
     repeat_call(thread);
@@ -190,10 +200,15 @@ void waits_see_call_end(struct thread *thread) {
     ptrace(PTRACE_SETSIGMASK, thread->id, sizeof wait->saved_mask, &wait->saved_mask);
     wait->has_saved_mask = false;
   }
-  wait->state = machine_result(thread) == -EINTR ? INTERRUPTED_AGAIN : NOT_FOLLOWED;
-  if (wait->state == INTERRUPTED_AGAIN && true_time(CLOCK_MONOTONIC) >= wait->end) {
+  wait->state = NOT_FOLLOWED;
+  if (machine_result(thread) != -EINTR) {
+    return;
+  }
+  if (true_time(CLOCK_MONOTONIC) < wait->end) {
+    /* If the cause is a signal with a handler, or a pause, the next stop undoes this. */
+    rewind_call(thread);
+  } else {
     machine_set_result(thread, wait->timeout_result);
     machine_store(thread);
-    wait->state = NOT_FOLLOWED;
   }
 }
