@@ -49,6 +49,7 @@ enum job {
 struct process {
   LIST_ENTRY(process) link;
   pid_t id;
+  int thread_count;
   /* The open file /proc/ID/mem, or -1. It keeps working if the process changes its user or forbids access later. */
   int memory;
   /* The address of the stub's data, or 0 if the process has no stub that the tracer can reach. */
@@ -301,7 +302,7 @@ extern struct process_list all_processes;
 extern struct thread_list all_threads;
 void *allocate(size_t size);
 struct thread *threads_find(pid_t id);
-struct thread *threads_add(pid_t id, pid_t process_id);
+struct thread *threads_add(pid_t id);
 void threads_note_fork(const struct thread *forker, pid_t child);
 struct thread *threads_take_forker(pid_t child);
 void threads_forget(pid_t id);

@@ -24,10 +24,13 @@ bool signals_is_ignored(const struct thread *thread, int signal) {
 
 /* Returns whether an ignored SIGCHLD wakes the thread, and another thread could take it. With SIG_IGN, the kernel sends none. */
 bool signals_may_lose_sigchld(const struct thread *thread) {
+  if (thread->process->thread_count == 1) {
+    return false;
+  }
   char status[STATUS_SIZE];
   proc_read(thread->id, "status", status, sizeof status);
   bool is_default = !is_listed(status, "\nSigCgt:", SIGCHLD) && !is_listed(status, "\nSigIgn:", SIGCHLD);
-  return is_default && !is_listed(status, "\nSigBlk:", SIGCHLD) && proc_field(status, "\nThreads:", 10, 1) > 1;
+  return is_default && !is_listed(status, "\nSigBlk:", SIGCHLD);
 }
 
 /* The kernel does not end a traced process 1 for a bad instruction or address, so the thread would repeat it for ever. */

@@ -43,13 +43,29 @@ static void forget_process(struct process *process) {
   free(process);
 }
 
-struct thread *threads_add(pid_t id, pid_t process_id) {
-  const struct thread *leader = threads_find(process_id);
+/* Signal 0 is never sent. Asking this way is much faster than reading /proc. */
+static bool is_thread_of(pid_t process, pid_t thread) {
+  return syscall(SYS_tgkill, process, thread, 0) == 0 || errno != ESRCH;
+}
+
+static struct process *find_or_add_process(pid_t thread) {
+  if (!is_thread_of(thread, thread)) {
+    for (struct process *process = LIST_FIRST(&all_processes); process; process = LIST_NEXT(process, link)) {
+      if (is_thread_of(process->id, thread)) {
+        return process;
+      }
+    }
+  }
+  return add_process(thread);
+}
+
+struct thread *threads_add(pid_t id) {
   struct thread *thread = allocate(sizeof *thread);
   thread->id = id;
-  thread->process = leader ? leader->process : add_process(id);
+  thread->process = find_or_add_process(id);
+  thread->process->thread_count++;
   /* A signal for the whole process wakes its first thread. */
-  thread->sleep.is_watched = !leader;
+  thread->sleep.is_watched = thread->process->id == id;
   LIST_INSERT_HEAD(&all_threads, thread, link);
   by_id[id] = thread;
   return thread;
@@ -68,13 +84,14 @@ struct thread *threads_take_forker(pid_t child) {
   return forker;
 }
 
-/* The kernel reports the end of a process's first thread last, so the record of the process goes with that thread. */
+/* The record of a process goes with its last thread. */
 void threads_forget(pid_t id) {
   struct thread *thread = threads_find(id);
   if (!thread) {
     return;
   }
-  if (thread->process->id == id) {
+  thread->process->thread_count--;
+  if (thread->process->thread_count == 0) {
     forget_process(thread->process);
   }
   edits_forget(thread);

@@ -9,10 +9,15 @@
 
 static unsigned own_jobs;
 
+static const struct thread *find_parent(pid_t id) {
+  char status[STATUS_SIZE];
+  return threads_find(proc_field(proc_read(id, "status", status, sizeof status), "\nPPid:", 10, 0));
+}
+
 /* A forked process has a copy of its parent's stub and rings. */
-static void adopt_forked(struct thread *thread, pid_t parent_id) {
+static void adopt_forked(struct thread *thread) {
   struct process *process = thread->process;
-  const struct thread *parent = threads_find(parent_id);
+  const struct thread *parent = find_parent(thread->id);
   if (parent) {
     rings_inherit(process, parent->process);
   }
@@ -39,11 +44,9 @@ static const char *adopt_executed(struct process *process) {
 
 /* Takes a new thread at its first stop, before it has run. */
 static struct thread *see_birth(pid_t id) {
-  char status[STATUS_SIZE];
-  proc_read(id, "status", status, sizeof status);
-  struct thread *thread = threads_add(id, proc_field(status, "\nTgid:", 10, id));
+  struct thread *thread = threads_add(id);
   if (thread->process->id == id && (own_jobs & CLOCKS)) {
-    adopt_forked(thread, proc_field(status, "\nPPid:", 10, 0));
+    adopt_forked(thread);
   }
   return thread;
 }
@@ -55,7 +58,7 @@ static struct thread *see_exec(pid_t id) {
     threads_forget(former_id);
   }
   threads_forget(id);
-  struct thread *thread = threads_add(id, id);
+  struct thread *thread = threads_add(id);
   const char *problem = (own_jobs & CLOCKS) ? adopt_executed(thread->process) : NULL;
   /* A helper of the program may keep the true time. */
   if (problem && id == program_id) {
@@ -166,7 +169,7 @@ static void sleep_at_most(int64_t nanoseconds) {
 /* Returns when no traced process is left. */
 void tracer_run(unsigned jobs) {
   own_jobs = jobs;
-  threads_add(program_id, program_id);
+  threads_add(program_id);
   control_begin();
   int64_t control_time = 0;
   for (;;) {
