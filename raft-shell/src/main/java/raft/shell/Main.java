@@ -8,6 +8,7 @@ import picocli.CommandLine.Spec;
 
 import raft.harness.cluster.Offer;
 import raft.harness.files.NewerFormatException;
+import raft.harness.os.SudoFiles;
 import raft.shell.command.Crashes;
 import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;
@@ -133,7 +134,13 @@ public final class Main implements Runnable {
                         ? new PrintWriter(utf8(System.out), true)
                         : SafeOutput.of(utf8(System.out), isTerminal("out"), true);
         // The hook closes the cluster if the terminal is closed or the process gets SIGTERM.
-        Thread closing = new Thread(session::close, "close-session");
+        Thread closing =
+                new Thread(
+                        () -> {
+                            session.close();
+                            SudoFiles.handOver();
+                        },
+                        "close-session");
         Runtime.getRuntime().addShutdownHook(closing);
         OwnProcess.endWithStarter();
         int status = call.execute(out, err);

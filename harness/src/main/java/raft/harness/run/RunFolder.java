@@ -2,6 +2,7 @@ package raft.harness.run;
 
 import raft.harness.files.FileFormat;
 import raft.harness.files.FileTools;
+import raft.harness.os.SudoFiles;
 
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationFeature;
@@ -47,6 +48,7 @@ public final class RunFolder {
     public static RunFolder create(Path root, String name, long seed, Instant now)
             throws IOException {
         Path parent = root.resolve(name);
+        SudoFiles.writesIn(root);
         Files.createDirectories(parent);
         String base = TIME.format(now) + "-" + seed;
         for (int attempt = 1; ; attempt++) {

@@ -2,6 +2,8 @@ package raft.harness.docker.engine;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.os.SudoFiles;
+
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +64,8 @@ public final class ProjectFolder {
                 xdg == null || xdg.isBlank()
                         ? Path.of(System.getProperty("user.home"), ".cache")
                         : Path.of(xdg);
-        return base.resolve("raft-lab");
+        Path cache = base.resolve("raft-lab");
+        SudoFiles.writesIn(cache);
+        return cache;
     }
 }
