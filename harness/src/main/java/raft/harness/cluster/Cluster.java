@@ -135,8 +135,8 @@ public interface Cluster extends AutoCloseable {
     }
 
     /**
-     * Returns a sentence for each node that met a limit which the lab set and no fault asked for. A
-     * crash or a stall is then not the program's fault.
+     * Returns a sentence for each node that met a limit which the lab set and no fault asked for.
+     * The run then accuses nobody.
      */
     default List<String> hindrances() {
         return List.of();

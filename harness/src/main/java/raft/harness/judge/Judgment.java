@@ -34,6 +34,11 @@ public record Judgment(
         return new Judgment(outcome, rule, words, newMillis, checked);
     }
 
+    /** Returns this judgment, but with a violation turned into an error of the lab. */
+    Judgment excused() {
+        return isViolation() ? new Judgment(Outcome.ERROR, rule, words, millis, checked) : this;
+    }
+
     /** Reports that the harness or its environment failed. */
     public static Judgment error(String words) {
         return new Judgment(Outcome.ERROR, Rules.HARNESS, words);

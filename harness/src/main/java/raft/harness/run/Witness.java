@@ -76,7 +76,7 @@ public final class Witness implements AutoCloseable {
         }
         found.addAll(checked == null ? reported : checked.brokenRules());
         cluster.hindrances()
-                .forEach(line -> found.add(new Judgment(Outcome.ERROR, Rules.ROOM, line)));
+                .forEach(line -> found.addFirst(new Judgment(Outcome.ERROR, Rules.ROOM, line)));
         cluster.crashes().forEach(line -> found.add(Judgment.violation(Rules.CRASH, line)));
         return found;
     }
