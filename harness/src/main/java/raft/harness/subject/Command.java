@@ -85,12 +85,12 @@ final class Command implements Subject {
                         port,
                         local ? LocalHosts.DATA_FOLDER : DATA_IN_CONTAINERS);
         Template run = new Template(cluster, "--run");
+        Template variables = new Template(cluster, "--env");
         List<LocalNode> nodes = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
             int index = i;
             Map<String, String> environment = new TreeMap<>(choice.nodes().environment());
-            environment.replaceAll(
-                    (_, value) -> new Template(cluster, "--env").filled(value, index));
+            environment.replaceAll((_, value) -> variables.filled(value, index));
             nodes.add(
                     new LocalNode(
                             names.get(i),

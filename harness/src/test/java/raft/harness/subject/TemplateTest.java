@@ -34,6 +34,69 @@ final class TemplateTest {
         assertThat(filled(text, "2000{index}")).isEqualTo(expected);
     }
 
+    private static void assertRefused(String text, String port, String sentence) {
+        assertThatThrownBy(() -> filled(text, port))
+                .isInstanceOf(PlaceholderException.class)
+                .message()
+                .contains(sentence)
+                .hasSizeLessThan(250);
+    }
+
+    private static String lists(int depth, String item) {
+        return "{all:".repeat(depth) + item + "}".repeat(depth);
+    }
+
+    @Test
+    void listsMayBeFourDeep() {
+        assertThat(filled(lists(4, "x"), "1")).isEqualTo("x,".repeat(80) + "x");
+        for (int depth : new int[] {5, 20, 5000}) {
+            assertRefused(lists(depth, "x"), "1", "more than 4 lists");
+        }
+        assertRefused(lists(4, "{peers}"), "1", "more than 4 lists");
+    }
+
+    @Test
+    void lengthIsLimitedBeforeAndAfterFillingIn() {
+        assertRefused("{".repeat(300_000), "1", "--run has more than 100,000 characters");
+        assertRefused(lists(4, "x".repeat(2000)), "1", "gives a node more than 100,000");
+        assertRefused("{all}".repeat(10_000), "1", "gives a node more than 100,000");
+        assertRefused("{port}", "1".repeat(90_000), "--port gives '1111");
+    }
+
+    @Test
+    void valuesOfARepeatedOptionShareTheLimit() {
+        Template variables =
+                new Template(
+                        new Template.Cluster(List.of("n1", "n2"), List.of("h1", "h2"), "1", "/d"),
+                        "--env");
+        String value = "x".repeat(60_000);
+
+        assertThat(variables.filled(value, 0)).isEqualTo(variables.filled(value, 1));
+        assertThatThrownBy(() -> variables.filled(value, 0))
+                .hasMessageStartingWith("--env gives a node more than");
+    }
+
+    @Test
+    void otherBracesMayBeOfAnyDepth() {
+        for (String text :
+                List.of(
+                        "{".repeat(100_000),
+                        "{".repeat(50_000) + "}".repeat(50_000),
+                        "{all{".repeat(14_000) + "}}".repeat(14_000),
+                        "{" + "1+".repeat(40_000) + "}")) {
+            assertThat(filled(text, "1")).isEqualTo(text);
+        }
+    }
+
+    @Test
+    void sumsAreShortAndDoNotOverflow() {
+        assertRefused("{" + "1+".repeat(20_000) + "1}", "1", "more than 100 characters");
+        assertRefused("{999999999*999999999*999999999}", "1", "64 bits");
+        assertRefused("{9223372036854775807+index}", "1", "64 bits");
+        assertRefused("{99999999999999999999+index}", "1", "64 bits");
+        assertRefused("{port}", "{65536*65536*65536*65536+7000}", "--port has the placeholder");
+    }
+
     @Test
     void mistakesAreNamed() {
         assertThatThrownBy(() -> filled("{idx}", "1"))
