@@ -1,6 +1,7 @@
 package raft.harness.docker.engine;
 
 import raft.harness.files.UserText;
+import raft.harness.os.UserHome;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -114,8 +115,7 @@ public record DockerSettings(Map<String, String> environment) {
 
     private Path folder() {
         String told = variable("DOCKER_CONFIG");
-        String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
-        return told.isEmpty() ? Path.of(home, ".docker") : Path.of(told);
+        return told.isEmpty() ? UserHome.folder(environment).resolve(".docker") : Path.of(told);
     }
 
     String variable(String name) {

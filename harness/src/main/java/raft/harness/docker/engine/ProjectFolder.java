@@ -3,6 +3,7 @@ package raft.harness.docker.engine;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.os.SudoFiles;
+import raft.harness.os.UserHome;
 
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -61,9 +62,7 @@ public final class ProjectFolder {
     public static Path cache() {
         String xdg = System.getenv("XDG_CACHE_HOME");
         Path base =
-                xdg == null || xdg.isBlank()
-                        ? Path.of(System.getProperty("user.home"), ".cache")
-                        : Path.of(xdg);
+                xdg == null || xdg.isBlank() ? UserHome.folder().resolve(".cache") : Path.of(xdg);
         Path cache = base.resolve("raft-lab");
         SudoFiles.writesIn(cache);
         return cache;
