@@ -9,6 +9,7 @@ import picocli.CommandLine.Spec;
 import raft.harness.cluster.Offer;
 import raft.harness.files.NewerFormatException;
 import raft.harness.os.SudoFiles;
+import raft.harness.subject.PlaceholderException;
 import raft.shell.command.Crashes;
 import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;
@@ -27,6 +28,7 @@ import raft.shell.live.UsageException;
 import raft.shell.machine.CleanCommand;
 import raft.shell.machine.DoctorCommand;
 import raft.shell.subject.InitCommand;
+import raft.shell.subject.ProjectFile;
 import raft.shell.test.NightlyCommand;
 import raft.shell.test.SimCommand;
 import raft.shell.test.TestCommand;
@@ -153,7 +155,11 @@ public final class Main implements Runnable {
     /**
      * Returns the command that the arguments of {@code ./raft} mean, in this or an earlier release.
      */
-    static Dialect.Translation translated(Session session, List<String> words) {
+    static Dialect.Translation translated(Session session, List<String> typed) {
+        return Dialect.Translation.of(typed, words -> inTodaysTerms(session, words));
+    }
+
+    private static Dialect.Translation inTodaysTerms(Session session, List<String> words) {
         Dialect.Translation earlier =
                 words.isEmpty() || LISTING.contains(words.getFirst())
                         ? null
@@ -259,6 +265,11 @@ public final class Main implements Runnable {
                 () -> terminal || session.isInteractive() ? session.columns() : Integer.MAX_VALUE);
     }
 
+    /** Reports bad usage. The sentence may quote the user's input, which can have any length. */
+    private static void refuse(CommandLine failing, String sentence, IntSupplier columns) {
+        complain(failing, TextLines.abridged(sentence), columns);
+    }
+
     private static void complain(CommandLine failing, String sentence, IntSupplier columns) {
         TextLines.wrap("", "raft: " + sentence, columns.getAsInt())
                 .forEach(failing.getErr()::println);
@@ -271,6 +282,7 @@ public final class Main implements Runnable {
     private static CommandLine withRules(
             CommandLine commandLine, IntSupplier columns, IntSupplier sentence) {
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.setExpandAtFiles(false); // ArgumentFiles has done that.
         // If a handler below fails, picocli would otherwise return 1, which means "violation".
         commandLine.setExitCodeExceptionMapper(problem -> ExitStatus.FAILURE);
         commandLine.setParameterExceptionHandler(
@@ -280,13 +292,16 @@ public final class Main implements Runnable {
                             && !unmatched.getUnmatched().isEmpty()) {
                         List<String> unknown = unmatched.getUnmatched();
                         String meant = Suggestions.line(failing, unknown);
-                        complain(
+                        refuse(
                                 failing,
                                 Suggestions.unknown(failing, unknown)
                                         + (meant.isEmpty() ? "" : ". " + meant),
                                 sentence);
+                    } else if (problem instanceof ProjectFile.RefusedException
+                            || problem.getCause() instanceof PlaceholderException) {
+                        refuse(failing, String.valueOf(problem.getMessage()), sentence);
                     } else {
-                        complain(failing, String.valueOf(problem.getMessage()), sentence);
+                        refuse(failing, String.valueOf(problem.getMessage()), sentence);
                         String path = failing.getCommandSpec().qualifiedName(" ");
                         complain(failing, "'" + path + " --help' shows all options", sentence);
                     }
@@ -298,9 +313,10 @@ public final class Main implements Runnable {
                     // arrive here.
                     if (problem instanceof UsageException
                             || problem instanceof NewerFormatException
+                            || problem instanceof PlaceholderException
                             || problem instanceof Offer.RefusedException
                             || problem instanceof CommandLine.TypeConversionException) {
-                        complain(failing, String.valueOf(problem.getMessage()), sentence);
+                        refuse(failing, String.valueOf(problem.getMessage()), sentence);
                         return ExitStatus.USAGE;
                     }
                     if (problem instanceof BrokenRuleException) {

@@ -11,6 +11,7 @@ import picocli.CommandLine.Option;
 import raft.checker.history.Encodings;
 import raft.harness.files.FileFormat;
 import raft.harness.files.UserText;
+import raft.harness.os.UserHome;
 import raft.shell.command.OutputForm;
 import raft.shell.command.Verb;
 import raft.shell.drive.ClusterCommand;
@@ -60,12 +61,21 @@ final class ShellCommand extends Verb {
     @Option(names = "--echo", description = "print each command of a script")
     boolean echo;
 
+    @Option(
+            names = "--store",
+            paramLabel = "DIR",
+            description = "where commands save and look for runs (default: histories)")
+    @Nullable Path store;
+
     @Override
     public Integer call() throws IOException {
         if (commands != null && file != null) {
             throw new UsageException("use either -c or -f, not both");
         }
         Session session = session();
+        if (store != null) {
+            session.setStore(store);
+        }
         session.setAnnounce(
                 line -> {
                     if (Session.isProblem(line)) {
@@ -147,9 +157,7 @@ final class ShellCommand extends Verb {
 
     private static Path historyFile() {
         String given = System.getenv("RAFT_SHELL_HISTORY");
-        return given != null
-                ? Path.of(given)
-                : Path.of(System.getProperty("user.home", "."), ".raft_history");
+        return given != null ? Path.of(given) : UserHome.folder().resolve(".raft_history");
     }
 
     /** Stops the cluster. In an interactive session, also says where its run is saved. */

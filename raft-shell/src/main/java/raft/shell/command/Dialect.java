@@ -3,14 +3,17 @@ package raft.shell.command;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 import raft.shell.live.Session;
+import raft.shell.live.UsageException;
 
 import java.io.PrintWriter;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 /**
@@ -27,6 +30,25 @@ public interface Dialect {
      * @param notice one line for standard error that gives the new names; "" for none
      */
     record Translation(CommandLine parser, List<String> words, String notice) {
+        /**
+         * Reads the files that {@code @FILE} names, and translates the resulting words. If a file
+         * is refused, the command only says so.
+         */
+        public static Translation of(
+                List<String> typed, Function<List<String>, Translation> translate) {
+            List<String> words;
+            try {
+                words = ArgumentFiles.expanded(typed);
+            } catch (UsageException e) {
+                Callable<Integer> refusal = () -> ExitStatus.USAGE;
+                return new Translation(
+                        new CommandLine(CommandSpec.wrapWithoutInspection(refusal)),
+                        List.of(),
+                        "raft: " + e.getMessage());
+            }
+            return translate.apply(words);
+        }
+
         /** Runs the command and returns its exit status. */
         public int execute(PrintWriter out, PrintWriter err) {
             if (!notice.isEmpty()) {

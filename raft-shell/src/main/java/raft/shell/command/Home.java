@@ -2,7 +2,9 @@ package raft.shell.command;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.os.UserHome;
 import raft.harness.run.PlantedBug;
+import raft.shell.live.Session;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,26 +40,36 @@ public final class Home {
      * Returns the folder for new files: the lab's folder if it is writable, otherwise ~/raft-lab.
      */
     private static Path output() {
-        return Files.isWritable(folder())
-                ? folder()
-                : Path.of(System.getProperty("user.home"), "raft-lab");
+        return Files.isWritable(folder()) ? folder() : UserHome.folder().resolve("raft-lab");
     }
 
-    /** Returns the folder with the recorded runs: in the user's project, if there is one. */
+    /**
+     * Returns the folder with the recorded runs: in the user's project, if there is one. Runs name
+     * programs too, so the project must be one that the user trusts.
+     */
     public static Path histories() {
         Path project = projectFile();
-        return project == null
+        return project == null || !Trust.ofUser().problem(project).isEmpty()
                 ? output().resolve("histories")
                 : project.resolveSibling("histories");
     }
 
-    /** Returns the nearest {@value #PROJECT_FILE} in the working folder or above it, or null. */
+    /** Returns the folder with the recorded runs for a command, which may run in a session. */
+    public static Path histories(@Nullable Session session) {
+        return session == null ? histories() : session.histories();
+    }
+
+    /**
+     * Returns the nearest {@value #PROJECT_FILE} in the working folder or above it, or null. Ask
+     * {@link Trust} before you use it.
+     */
     public static @Nullable Path projectFile() {
         for (Path folder = Path.of("").toAbsolutePath();
                 folder != null;
                 folder = folder.getParent()) {
-            if (Files.isRegularFile(folder.resolve(PROJECT_FILE))) {
-                return folder.resolve(PROJECT_FILE);
+            Path file = folder.resolve(PROJECT_FILE);
+            if (Files.exists(file) && !Files.isDirectory(file)) {
+                return file;
             }
         }
         return null;

@@ -3,7 +3,6 @@ package raft.shell.earlier;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 
 import raft.shell.Main;
 import raft.shell.Verbs;
@@ -73,22 +72,9 @@ public final class FirstRelease implements Dialect {
         return new RenamingLoader(path);
     }
 
-    /** Reads the files that {@code @FILE} names, and turns {@code help X} into {@code X --help}. */
+    /** Turns {@code help X} into {@code X --help}. */
     private static Line line(List<String> given) {
         List<String> words = new ArrayList<>(given);
-        if (words.stream().anyMatch(word -> word.startsWith("@"))) {
-            try {
-                List<String> expanded =
-                        new CommandLine(CommandSpec.create())
-                                .setUnmatchedArgumentsAllowed(true)
-                                .parseArgs(words.toArray(String[]::new))
-                                .expandedArgs();
-                words = new ArrayList<>(expanded.isEmpty() ? given : expanded);
-            } catch (CommandLine.PicocliException e) {
-                // Today's command says why the file cannot be read.
-                return new Line(given);
-            }
-        }
         if (words.size() > 1 && words.getFirst().equals("help") && !words.get(1).equals("faults")) {
             words.removeFirst();
             words.add("--help");
@@ -109,8 +95,6 @@ public final class FirstRelease implements Dialect {
         // A script hears about each name once.
         List<String> news = line.changes().stream().filter(noticed::add).toList();
         return new Translation(
-                parser.setExpandAtFiles(false),
-                line.words(),
-                news.isEmpty() ? "" : "raft: " + String.join("; ", news));
+                parser, line.words(), news.isEmpty() ? "" : "raft: " + String.join("; ", news));
     }
 }

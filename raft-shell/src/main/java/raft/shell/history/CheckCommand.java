@@ -222,7 +222,7 @@ public final class CheckCommand implements Callable<Integer>, InSession {
     }
 
     private RunList runs() {
-        return new RunList(session == null ? Home.histories() : session.histories());
+        return new RunList(Home.histories(session));
     }
 
     /** Resolves a name as a file or folder, or else as the name of a run. */

@@ -67,7 +67,7 @@ public final class Histories implements InSession {
         if (folder != null) {
             return folder;
         }
-        return session == null ? Home.histories() : session.histories();
+        return Home.histories(session);
     }
 
     public boolean json() {

@@ -22,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -72,6 +73,7 @@ public final class Session implements AutoCloseable {
     static final String BROKEN = "INVARIANT BROKEN: ";
 
     private final Path histories;
+    private volatile @Nullable Path store;
     private final Map<String, Kept> branches = new TreeMap<>();
     private volatile Consumer<String> announce;
     private volatile @Nullable LiveCluster cluster;
@@ -97,7 +99,16 @@ public final class Session implements AutoCloseable {
     }
 
     public Path histories() {
-        return histories;
+        return Objects.requireNonNullElse(store, histories);
+    }
+
+    /** Returns the folder of all runs if the user has named it, otherwise null. */
+    public @Nullable Path store() {
+        return store;
+    }
+
+    public void setStore(Path folder) {
+        store = folder;
     }
 
     /**

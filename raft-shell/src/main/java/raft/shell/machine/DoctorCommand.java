@@ -1,5 +1,7 @@
 package raft.shell.machine;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -15,7 +17,9 @@ import raft.harness.files.FileTools;
 import raft.harness.netns.Namespaces;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
+import raft.shell.command.InSession;
 import raft.shell.command.OutputForm;
+import raft.shell.live.Session;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -41,7 +45,7 @@ import java.util.stream.Stream;
             "Exit status: 0 if 'raft test' can use Docker here, 255 if something is missing.",
             "Example: raft doctor"
         })
-public final class DoctorCommand implements Callable<Integer> {
+public final class DoctorCommand implements Callable<Integer>, InSession {
     private static final int JAVA_FEATURE_MIN = 25;
     private static final int COLUMNS = 80;
     private static final int INDENT = 23;
@@ -57,6 +61,13 @@ public final class DoctorCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
+    private @Nullable Session session;
+
+    @Override
+    public void enter(Session entered) {
+        session = entered;
+    }
+
     @Override
     public Integer call() {
         Path nodeJar = Home.nodeJar();
@@ -67,7 +78,7 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.add(
                     maven(System.getenv().getOrDefault("PATH", ""), Files.isReadable(nodeJar)));
         }
-        findings.add(Doctor.writableDisk("disk-runs", Home.histories().normalize()));
+        findings.add(Doctor.writableDisk("disk-runs", Home.histories(session).normalize()));
         findings.add(Doctor.writableDisk("disk-cache", ProjectFolder.cache()));
         PrintWriter err = spec.commandLine().getErr();
         findings.addAll(

@@ -86,13 +86,17 @@ public final class Engine {
         };
     }
 
+    private Dialect.Translation translated(List<String> words) {
+        Dialect.Translation earlier = words.isEmpty() ? null : dialect.verb(words, session, tree);
+        return earlier != null
+                ? earlier
+                : new Dialect.Translation(
+                        tree.apply(words.isEmpty() ? "" : words.getFirst()), words, "");
+    }
+
     private int execute(List<String> words) {
         try {
-            Dialect.Translation call = dialect.verb(words, session, tree);
-            if (call == null) {
-                call = new Dialect.Translation(tree.apply(words.getFirst()), words, "");
-            }
-            return call.execute(out, err);
+            return Dialect.Translation.of(words, this::translated).execute(out, err);
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             // A failing command must not end the shell.
             err.println("raft: " + Crashes.sentence(e));

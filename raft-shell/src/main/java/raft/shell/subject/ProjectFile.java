@@ -1,5 +1,7 @@
 package raft.shell.subject;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -11,8 +13,14 @@ import raft.harness.files.NewerFormatException;
 import raft.harness.files.ShellWords;
 import raft.harness.files.UserText;
 import raft.shell.command.Home;
+import raft.shell.command.InSession;
+import raft.shell.command.Trust;
+import raft.shell.live.Session;
+import raft.shell.view.TextLines;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +37,9 @@ import java.util.Stack;
  * <p>An option on the command line replaces the same one in the file. A command line that names
  * something to test is complete, and gets nothing from the file.
  */
-public final class ProjectFile implements IParameterPreprocessor {
+public final class ProjectFile implements IParameterPreprocessor, InSession {
+    private static final int SIZE_MAX = 100_000;
+
     private static final Set<String> NAMING =
             Set.of(
                     "--run",
@@ -42,10 +52,26 @@ public final class ProjectFile implements IParameterPreprocessor {
                     "--cluster",
                     "--tls");
 
+    /** The file cannot be used at all, so the command's help would not help. */
+    public static final class RefusedException extends ParameterException {
+        private static final long serialVersionUID = 1;
+
+        private RefusedException(CommandSpec spec, String sentence) {
+            super(spec.commandLine(), sentence);
+        }
+    }
+
     /** A command that takes options from the file. */
     public interface User {
         /** Receives the line to print first. */
         void tookOptions(String line);
+    }
+
+    private @Nullable Session session;
+
+    @Override
+    public void enter(Session entered) {
+        session = entered;
     }
 
     @Override
@@ -56,6 +82,13 @@ public final class ProjectFile implements IParameterPreprocessor {
         Set<String> given = given(arguments, spec);
         if (file == null || isComplete(given, spec)) {
             return false;
+        }
+        String distrust = Trust.ofUser().problem(file);
+        if (!distrust.isEmpty()) {
+            throw new RefusedException(spec, distrust);
+        }
+        if (session != null && session.store() != null) {
+            given.add("--store"); // The shell's command line counts too.
         }
         List<String> taken = new ArrayList<>();
         for (List<String> option : options(file, spec)) {
@@ -92,7 +125,11 @@ public final class ProjectFile implements IParameterPreprocessor {
         words.reversed().forEach(arguments::push);
         if (spec.userObject() instanceof User user) {
             user.tookOptions(
-                    shown(file) + ": " + (words.isEmpty() ? "no options" : ShellWords.line(words)));
+                    shown(file)
+                            + ": "
+                            + (words.isEmpty()
+                                    ? "no options"
+                                    : TextLines.abridged(ShellWords.line(words))));
         }
         return false;
     }
@@ -128,19 +165,32 @@ public final class ProjectFile implements IParameterPreprocessor {
 
     /** Returns each option of the file with its values. */
     private static List<List<String>> options(Path file, CommandSpec spec) {
+        if (!Files.isRegularFile(file)) {
+            throw new RefusedException(
+                    spec, shown(file) + " is a pipe or a device; replace it by a file");
+        }
         List<String> words;
         try {
-            String text = UserText.read(file);
+            String text = UserText.readWords(file, SIZE_MAX);
             FileFormat.OPTIONS.requireKnownComment(text.lines().findFirst().orElse(""), file);
             words = ShellWords.split(text);
         } catch (NewerFormatException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (AccessDeniedException e) {
+            throw new RefusedException(
+                    spec, "you may not read " + shown(file) + "; change its permissions");
+        } catch (IOException e) {
+            throw new RefusedException(spec, String.valueOf(e.getMessage()));
+        } catch (IllegalArgumentException e) {
             throw problem(file, spec, e.getMessage() + "; correct the file, or remove it");
         }
         List<List<String>> options = new ArrayList<>();
         for (String word : words) {
-            if (word.matches("--?[a-z][-a-z]*(=.*)?")) {
+            boolean isValue = !options.isEmpty() && options.getLast().size() == 1;
+            if (word.startsWith("@") && !isValue) {
+                throw problem(
+                        file, spec, "it cannot include " + word + "; copy those options into it");
+            } else if (word.matches("--?[a-z][-a-z]*(=.*)?")) {
                 options.add(new ArrayList<>(List.of(word.split("=", 2))));
             } else if (options.isEmpty()) {
                 throw problem(

@@ -255,6 +255,7 @@ public class SubjectOptions {
                 source.path("arguments").valueStream().map(word -> word.asString("")).toList();
         All options = new All();
         new CommandLine(options)
+                .setExpandAtFiles(false)
                 .parseArgs(
                         RelativePaths.rebased(words, Path.of(source.path("folder").asString("")))
                                 .toArray(String[]::new));

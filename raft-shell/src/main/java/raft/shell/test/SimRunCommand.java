@@ -29,8 +29,10 @@ import raft.harness.sim.program.ProgramRuns;
 import raft.shell.command.Candidates;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
+import raft.shell.command.InSession;
 import raft.shell.command.ProgressLine;
 import raft.shell.command.SecondsOption;
+import raft.shell.live.Session;
 import raft.shell.subject.ProjectFile;
 import raft.shell.view.TextLines;
 
@@ -64,7 +66,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
             "  ./raft sim run --bin ./my-node",
             "  ./raft sim run --count 1000000 --on swarm     all machines of a Docker Swarm"
         })
-public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
+public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.User {
     /** With this many one-minute runs, every situation in {@link Coverage} should occur often. */
     private static final int ENOUGH_SEEDS = 2_000;
 
@@ -170,6 +172,19 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
 
     private final TreeMap<String, CampaignFolder.Failure> firstOfRule = new TreeMap<>();
 
+    private @Nullable Session session;
+
+    @Override
+    public void enter(Session entered) {
+        session = entered;
+    }
+
+    /** Returns the option for a printed command, if the user has named the store. */
+    private String storeWords() {
+        Path named = store == null && session != null ? session.store() : store;
+        return named == null ? "" : " --store " + ShortPath.argument(named);
+    }
+
     @Override
     public void tookOptions(String line) {
         fromFile = line;
@@ -208,7 +223,7 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
                     spec.commandLine(),
                     "--nodes needs --bin; for our own node, each seed chooses the size");
         }
-        Path root = store == null ? Home.histories() : store;
+        Path root = store == null ? Home.histories(session) : store;
         if (!shards.isLocal()) {
             return shards.collect(root, List.of(), parts -> merge(root, parts));
         }
@@ -477,10 +492,7 @@ public class SimRunCommand implements Callable<Integer>, ProjectFile.User {
         }
         print("Saved in " + ShortPath.of(folder.path()));
         if (totals.failureCount() > 0) {
-            print(
-                    "To explain: "
-                            + ShellWords.lab("why")
-                            + (store == null ? "" : " --store " + ShortPath.argument(store)));
+            print("To explain: " + ShellWords.lab("why") + storeWords());
             return ExitStatus.VIOLATION;
         }
         return totals.unknownSeeds().isEmpty() && !incomplete && missing.isEmpty()

@@ -360,7 +360,7 @@ public final class TestCommand
     private Results run(Subject subject, long chosenSeed, Stopping stop)
             throws IOException, InterruptedException {
         OneTest test = new OneTest(subject, members(subject), load, programs, chosenSeed);
-        Path root = store == null ? Home.histories() : store;
+        Path root = store == null ? Home.histories(session) : store;
         Results results =
                 !load.leavesRoomBeside() || testCount > 1
                         ? test.run(root, checkTime, this::tell, stop, () -> false)

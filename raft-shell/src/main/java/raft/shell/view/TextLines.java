@@ -7,7 +7,20 @@ import java.util.List;
 public final class TextLines {
     private static final int NARROWEST = 20;
 
+    /** Characters of a message that is still shown whole. It may list all faults. */
+    private static final int MESSAGE_MAX = 4000;
+
+    /** Characters that remain at each end of a longer message. */
+    private static final int END = 300;
+
     private TextLines() {}
+
+    /** Leaves out the middle of a very long message. Its cause and its remedy are at the ends. */
+    public static String abridged(String message) {
+        return message.length() <= MESSAGE_MAX
+                ? message
+                : message.substring(0, END) + " … " + message.substring(message.length() - END);
+    }
 
     /**
      * Breaks a text between words. A word that is too long is broken, too.
