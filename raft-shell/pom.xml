@@ -144,7 +144,11 @@
           <execution>
             <id>apart</id>
             <goals><goal>integration-test</goal></goals>
-            <configuration><groups>${test.groups} &amp; (apart | ((${test.packaged}) &amp; !containers))</groups></configuration>
+            <configuration>
+              <groups>${test.groups} &amp; (apart | ((${test.packaged}) &amp; !containers))</groups>
+              <!-- A class may have tests in both executions. Its second report must not replace the first. -->
+              <reportsDirectory>${project.build.directory}/failsafe-reports/apart</reportsDirectory>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -1,6 +1,7 @@
 # Runs the tests that take too long for each change. They compare the checker with a search that tries every order, on a million
 # random histories for each model. They also kill the lab at every stage of a run, and check that './raft clean' removes everything.
 # And they run the longest tests in containers: a Swarm, ZooKeeper, Hazelcast, TLS and every workload.
+# They check that the public histories of Elle get their published verdicts.
 # The job "platforms" tries the lab on Debian 13, current Docker and Podman.
 name: long-tests
 on:
@@ -20,10 +21,29 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - name: Allow the user namespaces that --run needs
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Get the histories of Elle
+        uses: actions/checkout@v4
+        with:
+          repository: jepsen-io/elle
+          ref: ccdee6fab6c816a605ed24f72723747af054adf8
+          sparse-checkout: histories
+          path: target/elle
+          persist-credentials: false
+      - name: Get the histories of elle-cli
+        uses: actions/checkout@v4
+        with:
+          repository: ligurio/elle-cli
+          ref: 0e3fd6ea923f8c2f1ee89f153e0e413530b1fa43
+          sparse-checkout: histories
+          path: target/elle-cli
+          persist-credentials: false
       - name: Long tests
-        run: ./raft dev verify -Pnightly -Dquick
+        run: .ci/no-skips ./raft dev verify -Pnightly -Dquick
         env:
-          RAFT_CONTAINERS: required
+          ELLE: ${{ github.workspace }}/target/elle
+          ELLE_CLI: ${{ github.workspace }}/target/elle-cli
       - name: Keep the test reports
         if: always()
         uses: actions/upload-artifact@v4

@@ -16,6 +16,8 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - name: Allow the user namespaces that --run needs
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
       - name: Keep the reports of failed tests
         if: failure()

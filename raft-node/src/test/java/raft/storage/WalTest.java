@@ -235,7 +235,7 @@ final class WalTest {
     @Test
     void aRealDiskSaysThatItIsFull() throws Exception {
         Path devices = Path.of("/dev");
-        assumeTrue(Files.exists(devices.resolve("full")));
+        assumeTrue(Files.exists(devices.resolve("full")), "no /dev/full");
         try (Disk.DiskFile full = new DirectoryDisk(devices).open("full")) {
             assertThatThrownBy(() -> full.write(0, ByteBuffer.allocate(1)))
                     .isInstanceOf(DiskFullException.class);

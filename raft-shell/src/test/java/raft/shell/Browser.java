@@ -1,6 +1,5 @@
 package raft.shell;
 
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.By;
 import org.openqa.selenium.OutputType;
@@ -46,18 +45,12 @@ final class Browser implements AutoCloseable {
         this.driver = driver;
     }
 
-    /**
-     * Starts the browser. If none is installed, skips the test, or fails it if
-     * RAFT_BROWSER=required.
-     */
+    /** Starts the browser. If none is installed, skips the test. */
     static Browser require() {
         Path chromium = program("chromium", "chromium-browser", "google-chrome");
         Path driver = program("chromedriver");
         if (chromium == null || driver == null) {
             String words = "no Chromium or no driver; run apt-get install chromium chromium-driver";
-            if ("required".equals(System.getenv("RAFT_BROWSER"))) {
-                return Assertions.fail("RAFT_BROWSER=required, but there is " + words);
-            }
             System.err.println("skipped, there is " + words);
             return Assumptions.abort("there is " + words);
         }

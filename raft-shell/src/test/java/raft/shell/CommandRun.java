@@ -1,7 +1,6 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import raft.harness.docker.engine.Engine;
@@ -33,17 +32,11 @@ final class CommandRun {
         this.process = process;
     }
 
-    /**
-     * Skips the test if no Docker engine answers, or fails it if the environment says that
-     * containers are required.
-     */
+    /** Skips the test if no Docker engine answers. */
     static void requireContainers() {
         try (Engine engine = Engine.connect()) {
             System.out.println("containers: engine " + engine);
         } catch (EngineException e) {
-            if ("required".equals(System.getenv("RAFT_CONTAINERS"))) {
-                fail("RAFT_CONTAINERS=required, but " + e.getMessage(), e);
-            }
             System.out.println("SKIPPED the tests on containers:  " + e.getMessage());
             abort(e.getMessage());
         }

@@ -1,7 +1,6 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,8 +34,7 @@ final class ExampleNodeContainersTest {
         Process building = new ProcessBuilder(build.toString(), IMAGE).start();
         String said = new String(building.getInputStream().readAllBytes());
         String failure = new String(building.getErrorStream().readAllBytes());
-        // The build needs an image registry or apt to get Python. Skip the test if the build fails.
-        assumeTrue(building.waitFor() == 0, failure);
+        assertThat(building.waitFor()).as(failure).isZero();
         assertThat(said).startsWith("built " + IMAGE + " from ");
         try {
             // Like a typical user's node, this variant writes to its data folder at start-up.

@@ -25,10 +25,9 @@ final class LintTest {
     @BeforeEach
     void makeRepository() throws Exception {
         assumeTrue(
-                "required".equals(System.getenv("RAFT_LINTERS"))
-                        || run("command -v shellcheck && command -v flake8 && command -v mypy &&"
-                                        + " command -v clang-format && command -v cppcheck")
-                                .endsWith("status 0"),
+                run("command -v shellcheck && command -v flake8 && command -v mypy &&"
+                                + " command -v clang-format && command -v cppcheck")
+                        .endsWith("status 0"),
                 "needs shellcheck, flake8, mypy, clang-format and cppcheck");
         write(".ci/exempt", ".ci/lint\nraft\nold\nold.c\nold.py\nm/src/test/java/OldTest.java\n");
         Files.copy(CommandRun.HOME.resolve(".ci/lint"), clone.resolve(".ci/lint"));

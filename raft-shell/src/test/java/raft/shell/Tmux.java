@@ -25,10 +25,7 @@ final class Tmux implements AutoCloseable {
     private final String server =
             "raft-test-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
 
-    /**
-     * Skips the test if tmux is missing. With RAFT_TERMINAL=required, a missing tmux fails the
-     * test.
-     */
+    /** Skips the test if tmux is missing. */
     static void assumeThere() {
         boolean there;
         try {
@@ -39,9 +36,6 @@ final class Tmux implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             there = false;
-        }
-        if ("required".equals(System.getenv("RAFT_TERMINAL"))) {
-            assertThat(there).as("tmux is required (RAFT_TERMINAL)").isTrue();
         }
         if (!there) {
             System.out.println(

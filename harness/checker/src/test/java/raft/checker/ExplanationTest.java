@@ -60,7 +60,7 @@ class ExplanationTest {
     Stream<DynamicTest> sharedDataIsExplainedByTheSmallestPart() throws IOException {
         Path verdicts = SharedDataTest.folder().resolve("verdicts.csv");
         if (!Files.exists(verdicts)) {
-            return Stream.empty();
+            return SharedDataTest.skipped(verdicts);
         }
         return Files.readAllLines(verdicts).stream()
                 .map(line -> line.split(","))

@@ -32,11 +32,18 @@ class SharedDataTest {
         return Files.exists(etcd) ? etcd : folder.resolve("kv").resolve(name);
     }
 
+    /** Returns one skipped test. If the factory itself aborted, no report would show that. */
+    static Stream<DynamicTest> skipped(Path missing) {
+        return Stream.of(
+                DynamicTest.dynamicTest(
+                        "all", () -> abort("no shared data at " + missing.toAbsolutePath())));
+    }
+
     @TestFactory
     Stream<DynamicTest> agreesWithPorcupine() throws IOException {
         Path verdicts = folder().resolve("verdicts.csv");
         if (!Files.exists(verdicts)) {
-            return abort("no shared data at " + verdicts.toAbsolutePath());
+            return skipped(verdicts);
         }
         List<String> lines = Files.readAllLines(verdicts);
         return lines.stream()

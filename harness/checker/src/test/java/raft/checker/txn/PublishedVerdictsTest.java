@@ -3,6 +3,7 @@ package raft.checker.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,8 +18,9 @@ import java.nio.file.Path;
 
 /**
  * The public histories of Elle and elle-cli. Name clones of their repositories in $ELLE and
- * $ELLE_CLI.
+ * $ELLE_CLI, as the workflow "long-tests" does.
  */
+@Tag("nightly")
 class PublishedVerdictsTest {
 
     @ParameterizedTest
