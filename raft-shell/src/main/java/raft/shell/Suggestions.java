@@ -91,6 +91,7 @@ final class Suggestions {
         // Allow one typo in a short word, and two in a longer one.
         int slips = word.length() < 4 ? 1 : 2;
         return names.stream()
+                .filter(name -> word.length() <= name.length() + slips)
                 .filter(name -> distance(word, name) <= slips || begins(word, name))
                 .sorted(Comparator.comparingInt(name -> distance(word, name)))
                 .limit(MOST)

@@ -63,7 +63,7 @@ final class UsersFilesTest {
                         "-c",
                         "test; up sim --nodes 1");
         assertThat(shell.status()).as(shell.err()).isZero();
-        assertThat(store.resolve("latest/results.json")).exists();
+        assertThat(store.resolve("register")).isNotEmptyDirectory();
         assertThat(store.resolve("shell")).isNotEmptyDirectory();
         assertThat(folder.resolve("theirs")).doesNotExist();
         assertThat(folder.resolve("histories")).doesNotExist();

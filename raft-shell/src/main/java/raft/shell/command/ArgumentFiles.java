@@ -23,6 +23,9 @@ public final class ArgumentFiles {
     /** Size of all files of one command together, in bytes or characters. */
     private static final int SIZE_MAX = 1_000_000;
 
+    /** Words of all files together. picocli's time grows with the square of their number. */
+    private static final int WORDS_MAX = 10_000;
+
     private static final int DEPTH_MAX = 10;
 
     private final List<String> words = new ArrayList<>();
@@ -34,6 +37,7 @@ public final class ArgumentFiles {
     private final Set<Path> included = new HashSet<>();
 
     private int size;
+    private int wordCount;
 
     private ArgumentFiles() {}
 
@@ -82,7 +86,15 @@ public final class ArgumentFiles {
                 throw new UsageException(
                         "with @" + file + ", the files of arguments exceed 1 MB; shorten them");
             }
-            split(text).forEach(this::add);
+            List<String> split = split(text);
+            wordCount += split.size();
+            if (wordCount > WORDS_MAX) {
+                throw new UsageException(
+                        "with @"
+                                + file
+                                + ", the files of arguments exceed 10,000 words; shorten them");
+            }
+            split.forEach(this::add);
         } catch (IOException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

@@ -72,7 +72,8 @@ final class Line {
 
     /** Renames an option wherever it occurs. */
     Line option(String old, String now) {
-        for (int i = 0; i < end(); i++) {
+        int end = end();
+        for (int i = 0; i < end; i++) {
             if (names(i, old)) {
                 words.set(i, now + words.get(i).substring(old.length()));
                 isNow(old, now);
@@ -103,7 +104,8 @@ final class Line {
     }
 
     boolean has(String option) {
-        for (int i = 0; i < end(); i++) {
+        int end = end();
+        for (int i = 0; i < end; i++) {
             if (names(i, option)) {
                 return true;
             }
@@ -129,11 +131,12 @@ final class Line {
     List<String> take(String option) {
         List<String> values = new ArrayList<>();
         int at = 0;
-        while (at < end()) {
+        int afterEnd = words.size() - end();
+        while (at < words.size() - afterEnd) {
             if (words.get(at).startsWith(option + "=")) {
                 values.add(words.remove(at).substring(option.length() + 1));
             } else if (words.get(at).equals(option)
-                    && at + 1 < end()
+                    && at + 1 < words.size() - afterEnd
                     && !words.get(at + 1).matches("--.*|-[a-zA-Z]")) {
                 words.remove(at);
                 values.add(words.remove(at));

@@ -72,7 +72,7 @@ public final class Session implements AutoCloseable {
     /** Begins the report of a broken rule. */
     static final String BROKEN = "INVARIANT BROKEN: ";
 
-    private final Path histories;
+    private final Path usualStore;
     private volatile @Nullable Path store;
     private final Map<String, Kept> branches = new TreeMap<>();
     private volatile Consumer<String> announce;
@@ -94,12 +94,12 @@ public final class Session implements AutoCloseable {
      * @param announce receives one line per event of the cluster
      */
     public Session(Path histories, Consumer<String> announce) {
-        this.histories = histories;
+        this.usualStore = histories;
         this.announce = announce;
     }
 
     public Path histories() {
-        return Objects.requireNonNullElse(store, histories);
+        return Objects.requireNonNullElse(store, usualStore);
     }
 
     /** Returns the folder of all runs if the user has named it, otherwise null. */
@@ -215,7 +215,7 @@ public final class Session implements AutoCloseable {
             String kind, List<String> nodes, long seed, Origin began, FolderMaker maker)
             throws IOException {
         down();
-        RunFolder folder = RunFolder.create(histories, "shell", seed, Instant.now());
+        RunFolder folder = RunFolder.create(histories(), "shell", seed, Instant.now());
         String run = "s" + Long.toString(System.currentTimeMillis(), 36);
         Subject subject = began.subject();
         folder.save(

@@ -85,6 +85,7 @@ final class ArgumentFilesTest {
 
         assertThat(ArgumentFiles.expanded(List.of(half, half))).hasSize(2);
         assertRefused("exceed 1 MB", half, half, at("more", "x"));
+        assertRefused("exceed 10,000 words", at("many", "x ".repeat(10_001)));
         assertRefused("larger than the limit of 1 MB", at("large", "x".repeat(1_000_001)));
     }
 
