@@ -12,6 +12,7 @@ import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
 import raft.harness.faults.Link;
 import raft.harness.faults.View;
+import raft.harness.launcher.Launcher;
 import raft.harness.protocol.Administration;
 import raft.harness.protocol.ProtocolSystem;
 import raft.harness.protocol.StatusProbe;
@@ -40,6 +41,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Injects and heals faults in one cluster. It passes each action to the class that implements it.
@@ -337,7 +339,15 @@ final class Injector implements AutoCloseable {
     }
 
     public List<String> warnings() {
-        return nodes.values().stream().flatMap(node -> node.process.warnings()).toList();
+        return nodes.values().stream()
+                .flatMap(node -> Stream.concat(node.process.warnings(), clockWarnings(node.host)))
+                .toList();
+    }
+
+    private static Stream<String> clockWarnings(NodeHost host) {
+        return Stream.ofNullable(host.instruments().launcher().value())
+                .flatMap(Launcher::warnings)
+                .map(warning -> host.node() + " " + warning);
     }
 
     private boolean isEndangered(String node) {

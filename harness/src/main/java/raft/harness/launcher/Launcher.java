@@ -128,6 +128,21 @@ public final class Launcher {
                 : "the program must keep the true time, because " + whyTrueClockAtFirst;
     }
 
+    /** Says if the launcher has given up wrong clocks since the run planned its faults. */
+    public synchronized Stream<String> warnings() {
+        try {
+            String why = "".equals(whyTrueClockAtFirst) ? whyTrueClock() : "";
+            return why.isEmpty()
+                    ? Stream.empty()
+                    : Stream.of(
+                            "lost its wrong clocks during the run, because "
+                                    + why
+                                    + "; its waits may have been late, so leave clock faults out");
+        } catch (IOException e) { // The node's host is gone, which the run reports.
+            return Stream.empty();
+        }
+    }
+
     /** Returns why the launcher leaves the clocks right whatever is wanted, or "". */
     String whyTrueClock() throws IOException {
         return folder.read("true-clock").strip();

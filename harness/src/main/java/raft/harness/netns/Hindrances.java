@@ -36,9 +36,14 @@ final class Hindrances {
         } catch (IOException e) {
             return "";
         }
-        // These are the C library's words for ENOSPC and EROFS, which most languages print.
+        // These are the C library's words for ENOSPC, EOVERFLOW and EROFS. Most languages print
+        // them.
         if (tail.contains("no space left on device")) {
             return full(limitBytes);
+        }
+        if (tail.contains("value too large for defined data type")) {
+            return "without root, a node cannot change a file or folder of another user or group;"
+                    + " change its owner, or use sudo";
         }
         return tail.contains("read-only file system")
                 ? "it tried to write in a folder that is read-only for nodes; name that folder"

@@ -30,7 +30,7 @@ record Layout(Path work, Layers layers, long limitBytes, NodeUser user) {
         WritableFolders folders = new WritableFolders(place.folder(), place.data());
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.putAll(user.variables());
-        folders.addEnvironment(environment);
+        folders.addUsual(environment);
         // Java takes the home folder from the user's account.
         folders.offer(System.getProperty("user.home"), Use.OTHER);
         for (LocalNode node : nodes) {

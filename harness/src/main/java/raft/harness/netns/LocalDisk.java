@@ -41,15 +41,14 @@ final class LocalDisk implements NodeFiles, PowerSwitch, AutoCloseable {
     private static final long FULL_BYTES = 64L << 10;
 
     /**
-     * The new /dev/shm covers the machine's, so the shell holds on to that one as its working
-     * folder. The tools are copied, because a running program would hold the layer from which it
-     * was started.
+     * Among the originals, the machine's /dev/shm is uncovered again. The tools are copied, because
+     * a running program would hold the layer from which it was started.
      */
     private static final String PREPARE =
 """
-cd /dev/shm && mount -n -t tmpfs -o mode=1777,size=%d none /dev/shm &&
+mount -n -t tmpfs -o mode=1777,size=%d none /dev/shm &&
 mkdir -p $RAFT_SCRATCH/{originals,disk,tools} && mkdir -m 777 $RAFT_SCRATCH/launcher && originals=$RAFT_SCRATCH/originals &&
-mount -n --rbind / $originals && mount -n --no-canonicalize --rbind . "$originals$(realpath /dev/shm)" &&
+mount -n --rbind / $originals && umount -n -l "$originals$(realpath /dev/shm)" &&
 cd / && : >$RAFT_SCRATCH/began && export TMPDIR=$RAFT_SCRATCH && printf %%s "$RAFT_HOSTS" >$RAFT_SCRATCH/hosts &&
 cp "$originals$RAFT_SCRIPTS"/{damage,power} ${RAFT_TOOLS:+"$originals$RAFT_TOOLS"/*} $RAFT_SCRATCH/tools &&
 chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\

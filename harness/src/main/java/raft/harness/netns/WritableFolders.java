@@ -68,8 +68,6 @@ final class WritableFolders {
             }
             require(data.toRealPath(), "name a folder below it with --data");
         }
-        offer("/tmp", Use.TEMPORARY);
-        offer("/var/tmp", Use.OTHER);
     }
 
     Path work() {
@@ -85,8 +83,10 @@ final class WritableFolders {
         folders.put(folder, Use.STATE);
     }
 
-    /** Adds the home folder and the other folders that the nodes' environment names. */
-    void addEnvironment(Map<String, String> environment) {
+    /** Adds the folders for temporary files, the home folder, and their like. */
+    void addUsual(Map<String, String> environment) {
+        offer("/tmp", Use.TEMPORARY);
+        offer("/var/tmp", Use.OTHER);
         offer(environment.get("HOME"), Use.OTHER);
         offer(environment.get("TMPDIR"), Use.TEMPORARY);
         VARIABLES.forEach(name -> offer(environment.get(name), Use.OTHER));
