@@ -17,6 +17,7 @@ import raft.checker.history.HistoryWriter;
 import raft.checker.history.Reading;
 import raft.checker.model.Isolation;
 import raft.checker.txn.Anomaly;
+import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.report.Counterexample;
@@ -25,8 +26,11 @@ import raft.harness.report.OperationsPicture;
 import raft.harness.report.RawAnswers;
 import raft.harness.report.RunFiles;
 import raft.harness.report.RunSummary;
+import raft.harness.report.ShortPath;
 import raft.harness.sim.CampaignFolder;
 import raft.harness.sim.NodeChoice;
+import raft.harness.sim.ScenarioFile;
+import raft.harness.sim.Showed;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
 import raft.shell.history.Histories;
@@ -70,8 +74,8 @@ public final class WhyCommand implements Callable<Integer> {
             paramLabel = "RUN",
             arity = "0..1",
             description =
-                    "a recorded run, a history file, or a file from 'sim shrink' or 'save'"
-                            + " (default: the newest violation)")
+                    "a recorded run or search, a history file, or a file from 'sim shrink' or"
+                            + " 'save' (default: the newest violation)")
     private @Nullable String run;
 
     @Option(
@@ -129,6 +133,10 @@ public final class WhyCommand implements Callable<Integer> {
                     "--bin and --bug need an existing file from 'sim shrink' or 'save'; a recorded"
                             + " run names its own nodes");
         }
+        CampaignFolder.Found named = run == null ? null : CampaignFolder.lastFailure(Path.of(run));
+        if (named != null && !checksAgain() && save == null) {
+            return replays.ofSearch(named);
+        }
         String name = run;
         if (name == null) {
             List<RunSummary> runs = histories.runs().newest(RUNS_SEARCHED).runs();
@@ -137,13 +145,13 @@ public final class WhyCommand implements Callable<Integer> {
                             .filter(one -> one.verdict().equals(Outcome.VIOLATION.label()))
                             .findFirst()
                             .orElse(null);
-            CampaignFolder.Newest searched = CampaignFolder.newestFailure(histories.root());
+            CampaignFolder.Found searched = CampaignFolder.newestFailure(histories.root());
             // --model, --initial and --save need a history, but 'sim run' records none.
             if (searched != null
                     && !checksAgain()
                     && save == null
                     && (newest == null || isNewer(searched, newest))) {
-                return replays.ofSearch(searched.failure());
+                return replays.ofSearch(searched);
             }
             name = newest == null ? "latest" : newest.name();
             if (newest != null && !histories.json() && !newest.equals(runs.getFirst())) {
@@ -218,7 +226,7 @@ public final class WhyCommand implements Callable<Integer> {
         }
     }
 
-    private static boolean isNewer(CampaignFolder.Newest searched, RunSummary recorded) {
+    private static boolean isNewer(CampaignFolder.Found searched, RunSummary recorded) {
         return RunFiles.started(searched.folder()).compareTo(recorded.started()) > 0;
     }
 
@@ -238,7 +246,7 @@ public final class WhyCommand implements Callable<Integer> {
         return Outcome.of(files.results().path("verdict").asString(""));
     }
 
-    private int printReasons(RunFiles files) {
+    private int printReasons(RunFiles files) throws IOException {
         Outcome verdict = verdict(files);
         List<String> reasons = new ArrayList<>(files.texts("reasons"));
         for (JsonNode gate : files.results().path("gates")) {
@@ -321,6 +329,7 @@ public final class WhyCommand implements Callable<Integer> {
         object.put("verdict", Outcome.VIOLATION.label());
         object.put("explanation", failures.getFirst().words());
         object.put("rules", failures.stream().map(Failure::rule).toList());
+        object.put("ruleNames", failures.stream().map(one -> one.rule().name()).toList());
         object.put(
                 "events",
                 why == null
@@ -403,11 +412,22 @@ public final class WhyCommand implements Callable<Integer> {
         }
     }
 
-    private void printRepeat(RunFiles files) {
+    private void printRepeat(RunFiles files) throws IOException {
         String repeat = files.results().path("repeat").asString("");
         if (!repeat.isEmpty()) {
             histories.out().println();
             histories.out().println("To repeat: " + repeat);
+        }
+        Path scenario = files.folder().resolve(ScenarioFile.NAME);
+        Showed showed = Files.exists(scenario) ? ScenarioFile.showed(scenario) : Showed.NOTHING;
+        if (showed.isFailureElsewhere() && !showed.simulation().equals(Showed.REAL_TIME)) {
+            say("Another version of the lab saved this run, so its seed may give other faults.");
+            histories
+                    .out()
+                    .println(
+                            "To repeat its faults: "
+                                    + ShellWords.lab("sim replay ")
+                                    + ShortPath.argument(scenario));
         }
     }
 

@@ -54,25 +54,32 @@ final class WhyReplays {
     }
 
     /** Explains a failure of 'sim run', which saves no history. */
-    int ofSearch(CampaignFolder.Failure failure) {
+    int ofSearch(CampaignFolder.Found found) throws IOException {
+        CampaignFolder.Failure failure = found.failure();
+        Path file = found.scenarioInsteadOfSeed();
+        Showed saved = file == null ? Showed.NOTHING : ScenarioFile.showed(file);
+        NodeChoice nodes = file == null || saved.nodes() != null ? saved.nodes() : found.nodes();
+        String repeat = failure.repeat();
+        // A search of an earlier release names the options of that release.
+        String line = repeat + (failure.explain().isEmpty() ? " --quiet" : "");
+        if (file != null && nodes != null) {
+            repeat = ShellWords.lab("sim replay ") + ShortPath.argument(file) + nodes.words();
+            line = repeat;
+        }
         Showed original = failure.showed();
         if (histories.json()) {
-            return printJson(original, failure.what(), failure.repeat());
+            return printJson(original, failure.what(), repeat);
         }
         say("The newest violation is from 'sim run', seed " + failure.seed() + ". Repeating it:");
-        histories.out().println(failure.repeat());
+        histories.out().println(repeat);
         histories.out().println();
-        // A search of an earlier release names the options of that release.
-        Replayed replayed =
-                replay(
-                        failure.repeat() + (failure.explain().isEmpty() ? " --quiet" : ""),
-                        original);
+        Replayed replayed = replay(line, original);
         if (replayed.wasOtherRun) {
             histories.out().println();
             say("The search found:");
             say(failure.what());
         }
-        return conclude(replayed, original, failure.repeat());
+        return conclude(replayed, original, repeat);
     }
 
     /** Returns whether {@link #ofFile} can explain this file. */
@@ -113,7 +120,9 @@ final class WhyReplays {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("verdict", verdict.label());
         object.put("explanation", explanation);
-        object.put("rules", original.rule().isEmpty() ? List.of() : List.of(original.rule()));
+        List<String> names = original.rule().isEmpty() ? List.of() : List.of(original.rule());
+        object.put("rules", names);
+        object.put("ruleNames", names);
         object.put("repeat", repeat);
         if (original.digest() != null) {
             object.put("digest", original.digest());
@@ -146,11 +155,6 @@ final class WhyReplays {
 
     /** Prints what follows from a replay, and returns the exit status. */
     private int conclude(Replayed replayed, Showed original, String repeat) {
-        if (replayed.status == ExitStatus.VALID && original.isFailureElsewhere()) {
-            histories.out().println();
-            say(original.notReproduced() + " The bug may still be there.");
-            return ExitStatus.UNKNOWN;
-        }
         // The replay may pass, because the user may have fixed the program in the meantime.
         if (replayed.status != ExitStatus.VIOLATION) {
             return replayed.status;

@@ -34,6 +34,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -41,8 +42,8 @@ import java.util.stream.Stream;
  * The folder of a campaign, which is a search through many seeds.
  *
  * <p>It contains {@code campaign.json} (parameters and results), {@code coverage.json}, {@code
- * failures.jsonl} (each failure is added when it is found) and the minimised scenarios of a few
- * failures.
+ * failures.jsonl} (each failure is added when it is found), the whole scenarios of the first
+ * failures, and the minimised scenarios of a few.
  */
 public final class CampaignFolder {
     private static final DateTimeFormatter TIME =
@@ -51,9 +52,6 @@ public final class CampaignFolder {
             JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
     private static final JsonMapper PRETTY =
             JSON.rebuild().enable(SerializationFeature.INDENT_OUTPUT).build();
-
-    /** Number of recent searches in which to look for the original run of a seed. */
-    private static final int SEARCHES_COMPARED = 20;
 
     private final Path path;
 
@@ -77,9 +75,12 @@ public final class CampaignFolder {
             Shard shard,
             String commit,
             String java) {
+        private NodeChoice nodes() {
+            return new NodeChoice(program, plant);
+        }
+
         private boolean fit(Scenario scenario, NodeChoice nodes) {
-            return scenario.runNanos() == workSeconds * 1_000_000_000L
-                    && nodes.equals(new NodeChoice(program, plant));
+            return scenario.runNanos() == workSeconds * 1_000_000_000L && nodes.isSame(nodes());
         }
 
         private Parameters withShard(Shard other) {
@@ -114,7 +115,7 @@ public final class CampaignFolder {
         }
 
         public Showed showed() {
-            return new Showed(simulation, Outcome.VIOLATION.label(), rule, digest, null);
+            return new Showed(simulation, Outcome.VIOLATION.label(), rule, digest, null, null);
         }
     }
 
@@ -132,11 +133,38 @@ public final class CampaignFolder {
             List<Shard> missing) {}
 
     /**
-     * The newest failure of the newest search that found any.
+     * A failure of a search.
      *
      * @param folder the folder of that search
      */
-    public record Newest(Path folder, Failure failure) {}
+    public record Found(Path folder, Failure failure) {
+        /**
+         * Returns the saved scenario if the seed may give another run today. Returns null if the
+         * seed is enough, or if no scenario was saved.
+         */
+        public @Nullable Path scenarioInsteadOfSeed() {
+            CampaignFolder search = new CampaignFolder(folder);
+            return failure.showed().isRepeatable()
+                    ? null
+                    : search.scenarios(failure.seed).filter(Files::exists).findFirst().orElse(null);
+        }
+
+        /** Returns what the search tested, or null if it did not finish. */
+        public @Nullable NodeChoice nodes() throws IOException {
+            return Files.exists(folder.resolve("campaign.json"))
+                    ? new CampaignFolder(folder).parameters().nodes()
+                    : null;
+        }
+    }
+
+    /**
+     * The options that a command gives together with a seed.
+     *
+     * @param workload null if the seed chooses
+     * @param nodeCount 0 if the seed chooses
+     * @param words see {@link Failure#scenario}
+     */
+    public record Query(NodeChoice nodes, @Nullable String workload, int nodeCount, String words) {}
 
     private CampaignFolder(Path path) {
         this.path = path;
@@ -191,8 +219,8 @@ public final class CampaignFolder {
             each.add(folder.totals());
             for (Failure failure : folder.failures()) {
                 failures.add(failure);
-                if (Files.exists(folder.scenario(failure.seed()))) {
-                    Files.copy(folder.scenario(failure.seed()), merged.scenario(failure.seed()));
+                for (Path file : folder.scenarios(failure.seed()).filter(Files::exists).toList()) {
+                    Files.copy(file, merged.path.resolve(file.getFileName()));
                 }
             }
         }
@@ -212,40 +240,70 @@ public final class CampaignFolder {
      *
      * @param root the folder of all runs
      */
-    public static @Nullable Newest newestFailure(Path root) throws IOException {
+    public static @Nullable Found newestFailure(Path root) throws IOException {
         for (CampaignFolder search : newestFirst(root)) {
-            List<Failure> failures = search.failures();
-            if (!failures.isEmpty()) {
-                return new Newest(search.path, failures.getLast());
+            Found found = lastFailure(search.path);
+            if (found != null) {
+                return found;
             }
         }
         return null;
     }
 
     /**
-     * Returns what the newest search of this simulation found for a seed, or {@link Showed#NOTHING}
-     * if the seed failed in no recent search with the same options.
+     * Returns the last failure of a search, preferring those that this simulation can repeat.
+     * Returns null if the folder has no failure of a search.
+     */
+    public static @Nullable Found lastFailure(Path folder) throws IOException {
+        List<Found> all =
+                new CampaignFolder(folder)
+                        .failures().reversed().stream().map(one -> new Found(folder, one)).toList();
+        return all.stream()
+                .filter(one -> one.scenarioInsteadOfSeed() != null)
+                .findFirst()
+                .orElse(all.isEmpty() ? null : all.getFirst());
+    }
+
+    /**
+     * Returns the failure of a seed in the newest search with the same options, or null.
      *
      * @param root the folder of all runs
-     * @param words see {@link Failure#scenario}
+     * @param planned the scenario that this simulation plans for the seed
      */
-    public static Showed showed(Path root, Scenario scenario, String words, NodeChoice nodes)
+    static @Nullable Found find(Path root, Seed seed, Scenario planned, Query query)
             throws IOException {
-        for (CampaignFolder search : newestFirst(root).stream().limit(SEARCHES_COMPARED).toList()) {
+        for (CampaignFolder search : newestFirst(root)) {
             try {
+                Parameters parameters = search.parameters();
+                if (!parameters.fit(planned, query.nodes)) {
+                    continue;
+                }
                 for (Failure failure : search.failures()) {
-                    if (failure.seed == scenario.options().seed()
-                            && failure.scenario.equals(words)
-                            && failure.showed().isRepeatable()
-                            && search.parameters().fit(scenario, nodes)) {
-                        return failure.showed();
+                    Found found = new Found(search.path, failure);
+                    if (failure.seed == seed.number()
+                            && seed.fits(failure.simulation)
+                            && isAskedFor(found, parameters, query)) {
+                        return found;
                     }
                 }
             } catch (IOException | JacksonException | NewerFormatException e) {
                 // An unfinished or unreadable search must not prevent the replay of a seed.
             }
         }
-        return Showed.NOTHING;
+        return null;
+    }
+
+    private static boolean isAskedFor(Found found, Parameters search, Query query)
+            throws IOException {
+        if (found.failure.showed().isRepeatable()) {
+            return found.failure.scenario.equals(query.words);
+        }
+        // A search does not record --nodes, and shrinking may have removed nodes.
+        Path file = found.scenarioInsteadOfSeed();
+        return Objects.equals(search.workload, query.workload)
+                && (file == null
+                        || query.nodeCount == 0
+                        || ScenarioFile.read(file).options().nodeCount() <= query.nodeCount);
     }
 
     private static List<CampaignFolder> newestFirst(Path root) throws IOException {
@@ -265,6 +323,15 @@ public final class CampaignFolder {
     /** Returns the file for the minimised scenario of a seed. */
     public Path scenario(long seed) {
         return path.resolve("seed-" + seed + ".json");
+    }
+
+    /** Returns the file for the scenario of a seed as it was planned. */
+    public Path wholeScenario(long seed) {
+        return path.resolve("whole-" + seed + ".json");
+    }
+
+    private Stream<Path> scenarios(long seed) {
+        return Stream.of(wholeScenario(seed), scenario(seed));
     }
 
     /** Saves a failure. */

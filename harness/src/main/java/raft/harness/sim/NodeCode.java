@@ -2,6 +2,7 @@ package raft.harness.sim;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.program.ProgramFiles;
 import raft.harness.run.PlantedBug;
 
 import java.io.IOException;
@@ -43,22 +44,22 @@ public final class NodeCode {
 
     private final Function<SimOptions, SimulatedCluster> starter;
     private final @Nullable Plant plant;
-    private final boolean runsElsewhere;
+    private final @Nullable ProgramFiles program;
 
     /** The planted bug and the node's sources, so that another JVM can build the same variant. */
     record Plant(PlantedBug bug, Path sourceRoot, BooleanSupplier isLoaded) {}
 
     private NodeCode(Function<SimOptions, SimulatedCluster> starter, @Nullable Plant plant) {
-        this(starter, plant, true);
+        this(starter, plant, null);
     }
 
     private NodeCode(
             Function<SimOptions, SimulatedCluster> starter,
             @Nullable Plant plant,
-            boolean runsElsewhere) {
+            @Nullable ProgramFiles program) {
         this.starter = starter;
         this.plant = plant;
-        this.runsElsewhere = runsElsewhere;
+        this.program = program;
     }
 
     /** Returns the correct node. */
@@ -78,17 +79,23 @@ public final class NodeCode {
     }
 
     /**
-     * Returns the code of a node from outside this project, such as the user's program.
+     * Returns the code of the user's program.
      *
      * @param starter starts a cluster of such nodes
      */
-    public static NodeCode of(Function<SimOptions, SimulatedCluster> starter) {
-        return new NodeCode(starter, null, false);
+    public static NodeCode of(
+            ProgramFiles program, Function<SimOptions, SimulatedCluster> starter) {
+        return new NodeCode(starter, null, program);
     }
 
     /** Returns whether another JVM can run the same node. */
     boolean runsElsewhere() {
-        return runsElsewhere;
+        return program == null;
+    }
+
+    /** Returns the user's program as it was before its first run; null for our own node. */
+    public @Nullable ProgramFiles program() {
+        return program;
     }
 
     /** Returns the planted bug; null if there is none. */
@@ -98,7 +105,7 @@ public final class NodeCode {
 
     /** Returns a copy that applies {@code wrapper} to each cluster that it starts. */
     public NodeCode around(UnaryOperator<SimulatedCluster> wrapper) {
-        return new NodeCode(options -> wrapper.apply(start(options)), plant, runsElsewhere);
+        return new NodeCode(options -> wrapper.apply(start(options)), plant, program);
     }
 
     /**

@@ -175,7 +175,8 @@ public final class ScenarioFile {
                             ? new NodeChoice(
                                     nodes.path("bin").stringValue(null),
                                     nodes.path("bug").stringValue(null))
-                            : null);
+                            : null,
+                    showed.path("program").stringValue(null));
         }
         Path results = file.resolveSibling("results.json");
         String verdict = Outcome.VIOLATION.label();
@@ -186,7 +187,7 @@ public final class ScenarioFile {
                             .path("verdict")
                             .asString(verdict);
         }
-        return new Showed("", verdict, "", null, null);
+        return new Showed("", verdict, "", null, null, null);
     }
 
     /** Adds the options that older files lack, with values that keep their runs the same. */

@@ -1,9 +1,12 @@
 package raft.harness.sim;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
+import raft.harness.program.ProgramFiles;
 
 /**
  * What a scenario showed when it was saved.
@@ -14,18 +17,20 @@ import raft.harness.judge.Rules;
  * @param rule the rule that was broken, or ""
  * @param digest fingerprint of all events in hexadecimal, or null if that is unknown
  * @param nodes what was tested, or null if that is unknown
+ * @param program {@link ProgramFiles#fingerprint} of the user's program, or null if that is unknown
  */
 public record Showed(
         String simulation,
         String verdict,
         String rule,
         @Nullable String digest,
-        @Nullable NodeChoice nodes) {
+        @Nullable NodeChoice nodes,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String program) {
     /** Stands for the simulation if the program ran in real time. */
     public static final String REAL_TIME = "none";
 
     /** For a scenario that has not run yet. */
-    public static final Showed NOTHING = new Showed("", "", "", null, null);
+    public static final Showed NOTHING = new Showed("", "", "", null, null, null);
 
     /** Returns the result of a run of this simulation. */
     public static Showed of(SimRun.Result result, NodeChoice nodes) {
@@ -34,7 +39,15 @@ public record Showed(
                 result.judgment().outcome().label(),
                 result.judgment().rule().name(),
                 Long.toHexString(result.digest()),
-                nodes);
+                nodes,
+                null);
+    }
+
+    /** Returns this record with the fingerprint of the program that ran, if one did. */
+    public Showed by(@Nullable ProgramFiles ran) {
+        return ran == null || ran.fingerprint().isEmpty()
+                ? this
+                : new Showed(simulation, verdict, rule, digest, nodes, ran.fingerprint());
     }
 
     /**

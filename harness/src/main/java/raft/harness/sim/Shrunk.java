@@ -25,13 +25,17 @@ public record Shrunk(Scenario scenario, SimRun.Result result, String difference)
             int seconds,
             Path file)
             throws IOException, InterruptedException {
-        ScenarioFile.write(file, scenario, Showed.of(failure, nodes));
+        ScenarioFile.write(file, scenario, Showed.of(failure, nodes).by(code.program()));
         var _ =
                 new Minimiser(
                                 code,
                                 failure,
                                 seconds,
-                                (smaller, result) -> save(file, smaller, Showed.of(result, nodes)))
+                                (smaller, result) ->
+                                        save(
+                                                file,
+                                                smaller,
+                                                Showed.of(result, nodes).by(code.program())))
                         .minimise(scenario);
         Scenario saved = ScenarioFile.read(file);
         SimRun.Result result = SimRun.run(saved, code, null);

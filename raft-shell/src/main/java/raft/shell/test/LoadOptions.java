@@ -17,6 +17,7 @@ import raft.harness.run.Pace;
 import raft.harness.run.PlanFile;
 import raft.harness.run.Policy;
 import raft.harness.sim.Scenario;
+import raft.harness.sim.Seed;
 import raft.harness.sim.SimOptions;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
@@ -334,18 +335,22 @@ final class LoadOptions {
      * not the faults. It had no clock faults.
      */
     private boolean repeatsEarlierRun(ProgramTest programs) {
-        return programs.isGiven()
-                && Stream.of(
-                                "--workload",
-                                "--time-limit",
-                                "--rate",
-                                "--concurrency",
-                                "--seed",
-                                "--timeout")
-                        .allMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+        return programs.isGiven() && looksPrinted();
     }
 
-    List<String> words(long seed) {
+    /** Returns whether the command has all options of one that the lab prints to repeat a run. */
+    boolean looksPrinted() {
+        return Stream.of(
+                        "--workload",
+                        "--time-limit",
+                        "--rate",
+                        "--concurrency",
+                        "--seed",
+                        "--timeout")
+                .allMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+    }
+
+    List<String> words(Seed seed) {
         List<String> words = new ArrayList<>(List.of("--workload", workload));
         ShellWords.add(words, "--faults", plan == null && scenario == null ? faults : null);
         ShellWords.add(

@@ -23,6 +23,7 @@ import raft.harness.run.TestRun;
 import raft.harness.sim.CampaignFolder;
 import raft.harness.sim.NodeChoice;
 import raft.harness.sim.ScenarioFile;
+import raft.harness.sim.Seed;
 import raft.harness.sim.Showed;
 import raft.harness.sim.SimOptions;
 import raft.harness.sim.SimulatedCluster;
@@ -213,13 +214,15 @@ final class OneTest {
                 folder.resolve(ScenarioFile.NAME),
                 load.scenario(simulation, PlanFile.read(folder.resolve("plan.json"), members)),
                 new Showed(
-                        subject.isVirtual() ? Simulation.name() : Showed.REAL_TIME,
-                        results.verdict(),
-                        rule,
-                        !wasStopped && started instanceof SimulatedCluster simulated
-                                ? Long.toHexString(simulated.digest())
-                                : null,
-                        new NodeChoice(subject.choice().bin(), subject.choice().bug())));
+                                subject.isVirtual() ? Simulation.name() : Showed.REAL_TIME,
+                                results.verdict(),
+                                rule,
+                                !wasStopped && started instanceof SimulatedCluster simulated
+                                        ? Long.toHexString(simulated.digest())
+                                        : null,
+                                new NodeChoice(subject.choice().bin(), subject.choice().bug()),
+                                null)
+                        .by(programs.files()));
     }
 
     private Parameters parameters() {
@@ -265,7 +268,11 @@ final class OneTest {
             ShellWords.add(words, "--nodes", subject.nodes().isEmpty() ? members.size() : null);
         }
         words.addAll(subject.choice().nodes().words());
-        words.addAll(load.words(seed));
+        words.addAll(
+                load.words(
+                        subject.isVirtual() && programs.replay == null
+                                ? Seed.here(seed)
+                                : new Seed(seed, null)));
         words.addAll(subject.choice().variantWords());
         return ShellWords.line(words) + programs.arguments();
     }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 import raft.harness.report.RunFiles;
+import raft.harness.sim.CampaignFolder;
 import raft.harness.sim.NodeChoice;
 import raft.harness.sim.Scenario;
 import raft.harness.sim.program.ProgramRuns;
@@ -78,6 +79,12 @@ public final class ProgramOptions {
     /** Describes a scenario. For a user's program, leaves out the settings of our own node. */
     public String words(Scenario scenario) {
         return isGiven() ? ProgramRuns.words(scenario) : scenario.words();
+    }
+
+    /** Returns these options and the given ones, to look for a seed in the saved searches. */
+    public CampaignFolder.Query query(
+            Scenario planned, @Nullable String bug, @Nullable String workload, int nodes) {
+        return new CampaignFolder.Query(with(bug), workload, nodes, words(planned));
     }
 
     /** Returns the value of --bin, or null. */

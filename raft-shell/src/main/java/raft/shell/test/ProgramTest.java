@@ -7,12 +7,13 @@ import picocli.CommandLine.Option;
 
 import raft.harness.files.ShellWords;
 import raft.harness.program.Abilities;
+import raft.harness.program.ProgramFiles;
 import raft.harness.report.Results;
 import raft.harness.shards.Shard;
 import raft.harness.sim.Campaign;
+import raft.harness.sim.NodeCode;
 import raft.harness.sim.Scenario;
 import raft.harness.sim.ScenarioFile;
-import raft.harness.sim.Showed;
 import raft.harness.sim.SimOptions;
 import raft.harness.sim.program.Chapter;
 import raft.harness.sim.program.Course;
@@ -73,6 +74,8 @@ final class ProgramTest {
     /** Null unless a program is under test. */
     private @Nullable Programs tested;
 
+    private @Nullable ProgramFiles files;
+
     private long searchedSeeds;
 
     boolean isGiven() {
@@ -81,6 +84,12 @@ final class ProgramTest {
 
     void setSubject(Subject subject) {
         tested = subject instanceof Programs programs ? programs : null;
+        files = tested == null ? null : ProgramFiles.of(tested.program());
+    }
+
+    /** Returns the program as it was before the test; null unless a program is under test. */
+    @Nullable ProgramFiles files() {
+        return files;
     }
 
     private Programs programs() {
@@ -231,16 +240,9 @@ final class ProgramTest {
         return saved;
     }
 
-    /** Returns why a valid replay does not show that the saved failure is gone, or "". */
-    String doubtAboutReplay() throws IOException {
-        Showed showed = replay == null ? Showed.NOTHING : ScenarioFile.showed(replay);
-        return showed.isFailureElsewhere() && isVirtual()
-                ? showed.notReproduced()
-                        + " To search nearby seeds: "
-                        + ShellWords.lab("sim replay ")
-                        + ShellWords.quoted(String.valueOf(replay))
-                        + bin()
-                : "";
+    /** Returns the program's code for more runs; null unless it runs in virtual time. */
+    @Nullable NodeCode code() {
+        return isVirtual() ? programs().runs().code() : null;
     }
 
     /** Returns the names of the nodes. */

@@ -16,15 +16,16 @@ import raft.checker.history.HistoryEvent;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.run.PlantedBug;
-import raft.harness.sim.CampaignFolder;
 import raft.harness.sim.Divergence;
 import raft.harness.sim.Minimiser;
 import raft.harness.sim.NodeChoice;
 import raft.harness.sim.NodeCode;
+import raft.harness.sim.Original;
 import raft.harness.sim.Reproduction;
 import raft.harness.sim.Scenario;
 import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.Score;
+import raft.harness.sim.Seed;
 import raft.harness.sim.SelfCheck;
 import raft.harness.sim.Showed;
 import raft.harness.sim.Shrunk;
@@ -102,8 +103,9 @@ public final class SimCommand implements Runnable {
     private static Scenario scenario(
             CommandSpec spec, String word, long timeMillis, @Nullable String workload) {
         checkWorkload(spec, workload, false);
-        if (word.matches("-?[0-9]{1,18}")) {
-            return scenario(Long.parseLong(word), timeMillis, workload);
+        Seed seed = Seed.parse(word);
+        if (seed != null) {
+            return scenario(seed.number(), timeMillis, workload);
         }
         if (workload != null) {
             throw new ParameterException(
@@ -219,30 +221,39 @@ public final class SimCommand implements Runnable {
             }
         }
 
-        Scenario scenario(CommandSpec spec) throws IOException, InterruptedException {
-            return programs.isGiven() && isSeed()
-                    ? runs().scenario(
-                                    Long.parseLong(what),
-                                    nodes,
-                                    seconds * 1000L,
-                                    programs.workload(workload))
-                    : SimCommand.scenario(spec, what, seconds * 1000L, workload);
-        }
-
-        /** Returns what the original run showed: that of the file, or of a recent search. */
-        Showed original(Scenario scenario) throws IOException {
-            return isSeed()
-                    ? CampaignFolder.showed(
-                            Home.histories(), scenario, programs.words(scenario), nodeChoice())
-                    : ScenarioFile.showed(Path.of(what));
+        /**
+         * Returns the run to repeat, and says if a saved scenario stands in for the seed.
+         *
+         * @param known what the run showed; null to look that up
+         */
+        Original original(CommandSpec spec, @Nullable Showed known)
+                throws IOException, InterruptedException {
+            Seed seed = Seed.parse(what);
+            Scenario scenario =
+                    programs.isGiven() && seed != null
+                            ? runs().scenario(
+                                            seed.number(),
+                                            nodes,
+                                            seconds * 1000L,
+                                            programs.workload(workload))
+                            : SimCommand.scenario(spec, what, seconds * 1000L, workload);
+            if (seed == null) {
+                return Original.ofFile(Path.of(what));
+            }
+            Original original =
+                    known != null
+                            ? new Original(scenario, known, null, seed)
+                            : Original.ofSeed(
+                                    Home.histories(),
+                                    seed,
+                                    scenario,
+                                    programs.query(scenario, bug, workload, nodes));
+            note(spec.commandLine().getOut(), original.substitution());
+            return original;
         }
 
         NodeChoice nodeChoice() {
             return programs.with(bug);
-        }
-
-        private boolean isSeed() {
-            return what.matches("-?[0-9]{1,18}");
         }
 
         NodeCode code(CommandSpec spec) throws IOException, InterruptedException {
@@ -308,7 +319,8 @@ public final class SimCommand implements Runnable {
             if (JourneyFile.isOne(Path.of(chosen.what))) {
                 return journey(JourneyFile.read(Path.of(chosen.what)), out);
             }
-            Scenario scenario = chosen.scenario(spec);
+            Original original = chosen.original(spec, asked);
+            Scenario scenario = original.scenario();
             print(out, chosen.programs.words(scenario));
             NodeCode code = chosen.code(spec);
             if (check) {
@@ -323,14 +335,11 @@ public final class SimCommand implements Runnable {
                     return ExitStatus.VALID;
                 }
             }
-            Reproduction found =
-                    asked != null && asked.digest() != null
-                            ? new Reproduction(scenario, "", false, asked)
-                            : Reproduction.of(scenario, chosen.original(scenario), code);
+            Reproduction found = Reproduction.of(original, code);
             if (events) {
                 SimRun.Result result = SimRun.run(found.scenario(), code, told(out));
                 note(out, found.note(result, chosen.nodeChoice()));
-                return verdict(out, found, result);
+                return verdict(out, original, found, result);
             }
             Recorded run = Recorded.of(found.scenario(), code);
             String note = found.note(run.result(), chosen.nodeChoice());
@@ -339,7 +348,7 @@ public final class SimCommand implements Runnable {
             if (wasOtherRun && run.result().failed()) {
                 return ExitStatus.VIOLATION;
             }
-            int status = verdict(out, found, run.result());
+            int status = verdict(out, original, found, run.result());
             if (run.result().failed() && run.isSeenToFail()) {
                 explain(out, found.scenario(), run, code);
             }
@@ -362,7 +371,8 @@ public final class SimCommand implements Runnable {
                             words);
         }
 
-        private static int verdict(PrintWriter out, Reproduction found, SimRun.Result result) {
+        private static int verdict(
+                PrintWriter out, Original original, Reproduction found, SimRun.Result result) {
             Outcome outcome = found.outcome(result.judgment().outcome());
             print(
                     out,
@@ -376,6 +386,7 @@ public final class SimCommand implements Runnable {
             if (!result.judgment().words().isEmpty()) {
                 print(out, result.judgment().words());
             }
+            note(out, outcome == Outcome.VALID ? original.caveat() : "");
             return outcome.exitStatus();
         }
 
@@ -507,13 +518,14 @@ public final class SimCommand implements Runnable {
             }
             chosen.useNodesOfItsRun(out);
             NodeCode code = chosen.code(spec);
-            Scenario given = chosen.scenario(spec);
-            Reproduction found = Reproduction.of(given, chosen.original(given), code);
+            Original original = chosen.original(spec, null);
+            Reproduction found = Reproduction.of(original, code);
             Scenario scenario = found.scenario();
             SimRun.Result first = SimRun.run(scenario, code, null);
             note(out, found.note(first, chosen.nodeChoice()));
             if (!first.failed()) {
                 print(out, "this run does not fail, so there is nothing to shrink");
+                note(out, original.caveat());
                 return found.outcome(Outcome.VALID).exitStatus();
             }
             Files.createDirectories(file.toAbsolutePath().getParent());
@@ -542,7 +554,12 @@ public final class SimCommand implements Runnable {
                     difference.isEmpty()
                             ? "a second run gave the same events"
                             : "a second run gave other events: " + difference);
-            print(out, "Repeat it: " + ShellWords.lab("sim replay ") + file + chosen.words());
+            print(
+                    out,
+                    "Repeat it: "
+                            + ShellWords.lab("sim replay ")
+                            + ShellWords.quoted(file.toString())
+                            + chosen.words());
             return ExitStatus.VIOLATION;
         }
     }

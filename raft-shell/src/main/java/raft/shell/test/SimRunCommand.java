@@ -22,6 +22,9 @@ import raft.harness.sim.Coverage;
 import raft.harness.sim.Minimiser;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.Scenario;
+import raft.harness.sim.ScenarioFile;
+import raft.harness.sim.Seed;
+import raft.harness.sim.Showed;
 import raft.harness.sim.Shrunk;
 import raft.harness.sim.SimRun;
 import raft.harness.sim.Simulation;
@@ -74,6 +77,9 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
     private static final int ENOUGH_FAILURES = 5;
 
     private static final int FULL_SECONDS = 60;
+
+    /** Number of failures whose scenario is saved, so that later versions can repeat them. */
+    private static final int SAVED_MAX = 100;
 
     private static final int SHRUNK_MAX = 3;
     private static final int SHRINK_SECONDS = 20;
@@ -266,7 +272,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
                     jobs,
                     stopped::get,
                     this::scenario,
-                    (seed, result) -> failed(folder, seed, result),
+                    (seed, result) -> failed(folder, code, seed, result),
                     this::show);
         } finally {
             Signals.unregister("INT", before);
@@ -334,9 +340,9 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         return workload == null ? "" : " --workload " + ShellWords.quoted(workload);
     }
 
-    private boolean failed(CampaignFolder folder, long seed, SimRun.Result result) {
+    private boolean failed(CampaignFolder folder, NodeCode code, long seed, SimRun.Result result) {
         String run =
-                seed
+                Seed.here(seed)
                         + (seconds == FULL_SECONDS ? "" : " --time-limit " + seconds + "s")
                         + workloadWords()
                         + programs.nodeWords(nodes)
@@ -354,6 +360,12 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
                         Simulation.name());
         print(failure, parameters());
         try {
+            if (failureCount < SAVED_MAX) {
+                ScenarioFile.write(
+                        folder.wholeScenario(seed),
+                        scenario(seed),
+                        Showed.of(result, programs.with(bug)).by(code.program()));
+            }
             folder.failed(failure);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -20,6 +20,7 @@ import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
 import raft.harness.sim.Scenario;
 import raft.harness.sim.ScenarioFile;
+import raft.harness.sim.Seed;
 import raft.harness.sim.program.Course;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
@@ -33,6 +34,7 @@ import raft.shell.command.HelpTopics;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
 import raft.shell.command.OutputForm;
+import raft.shell.command.SeedOption;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.subject.LabFiles;
@@ -99,8 +101,9 @@ public final class TestCommand
     @Option(
             names = "--seed",
             paramLabel = "N",
+            converter = SeedOption.class,
             description = "seed for workload and faults (default: random)")
-    @Nullable Long seed;
+    @Nullable Seed seed;
 
     @Option(
             names = "--test-count",
@@ -245,7 +248,10 @@ public final class TestCommand
         Scenario saved = programs.saved();
         if (saved != null) {
             nodes = saved.options().nodeCount();
-            seed = saved.options().seed();
+            seed =
+                    seed == null
+                            ? Seed.here(saved.options().seed())
+                            : new Seed(saved.options().seed(), seed.simulation());
             load.repeat(saved);
         }
     }
@@ -268,7 +274,8 @@ public final class TestCommand
 
     /** Runs the tests of {@code --test-count}, until one is not valid. */
     private void runAll(Subject asked, Stopping stop) throws IOException, InterruptedException {
-        long firstSeed = seed == null ? new SplittableRandom().nextLong(1, 1_000_000_000) : seed;
+        long firstSeed =
+                seed == null ? new SplittableRandom().nextLong(1, 1_000_000_000) : seed.number();
         for (int done = 0; done < testCount; done++) {
             if (testCount > 1) {
                 tell((done == 0 ? "" : "\n") + "test " + (done + 1) + " of " + testCount);
@@ -368,10 +375,22 @@ public final class TestCommand
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
         status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
         print(results, test.reached());
-        String doubt = status == ExitStatus.VALID ? programs.doubtAboutReplay() : "";
-        if (!doubt.isEmpty()) {
-            tell(doubt);
-            status = ExitStatus.UNKNOWN;
+        if (status == ExitStatus.VALID && subject.isVirtual()) {
+            RepeatedRun.Finding finding =
+                    programs.replay != null
+                            ? RepeatedRun.ofScenario(programs.replay, subject, programs)
+                            : seed != null && seed.number() == chosenSeed
+                                    ? RepeatedRun.ofSeed(
+                                            seed,
+                                            Path.of(results.run()),
+                                            subject,
+                                            programs,
+                                            load.looksPrinted())
+                                    : RepeatedRun.Finding.NONE;
+            if (!finding.note().isEmpty()) {
+                tell(finding.note());
+            }
+            status = finding.doubtful() ? ExitStatus.UNKNOWN : status;
         }
         return results;
     }

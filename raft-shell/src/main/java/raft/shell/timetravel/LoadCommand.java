@@ -9,17 +9,18 @@ import picocli.CommandLine.Parameters;
 
 import raft.checker.history.HistoryHeader;
 import raft.checker.model.Isolation;
+import raft.harness.files.ShellWords;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
 import raft.harness.report.RunList;
 import raft.harness.run.PlantedBug;
-import raft.harness.sim.CampaignFolder;
 import raft.harness.sim.Divergence;
 import raft.harness.sim.NodeCode;
+import raft.harness.sim.Original;
 import raft.harness.sim.Reproduction;
 import raft.harness.sim.Scenario;
 import raft.harness.sim.ScenarioFile;
-import raft.harness.sim.Showed;
+import raft.harness.sim.Seed;
 import raft.harness.sim.SimOptions;
 import raft.harness.sim.program.ProgramRuns;
 import raft.harness.sim.travel.Decision;
@@ -50,6 +51,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** {@code load}: opens a simulated run, so that the user can step forwards and back in it. */
 @Command(
@@ -118,16 +121,19 @@ public final class LoadCommand extends Verb {
         if ((what == null) != find) {
             throw new UsageException("name a seed, a file or a recorded run, or use --find");
         }
-        if (what != null && !what.matches("-?[0-9]{1,18}")) {
+        Seed seed = what == null ? null : Seed.parse(what);
+        if (what != null && seed == null) {
             Path file = file(what);
             bug = programs.useNodesOf(file, bug);
             findProgram();
             return JourneyFile.isOne(file)
                     ? journey(JourneyFile.read(file), file)
-                    : saved(file, what);
+                    : repeat(Original.ofFile(file), what);
         }
         findProgram();
-        return what == null ? found() : recorded(ofSeed(Long.parseLong(what)), what);
+        return seed == null
+                ? found()
+                : repeat(original(seed, ofSeed(seed.number())), seed.toString());
     }
 
     private void findProgram() throws IOException, InterruptedException {
@@ -138,7 +144,7 @@ public final class LoadCommand extends Verb {
 
     private Scenario ofSeed(long seed) {
         try {
-            return checkable(scenario(seed));
+            return scenario(seed);
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -208,39 +214,44 @@ public final class LoadCommand extends Verb {
             Recorded recorded =
                     Session.canCheck(scenario.workload()) ? Recorded.of(scenario, code) : null;
             if (recorded != null && recorded.isSeenToFail()) {
-                return begin(ofSearch(scenario), recorded, code, Long.toString(seed));
+                Original original = original(Seed.here(seed), scenario);
+                Reproduction found = Reproduction.of(original, code);
+                return begin(original, found, recorded, code, Seed.here(seed).toString());
             }
         }
         sayOrTell("none", "no failure in " + SEEDS_MAX + " seeds");
         return 2;
     }
 
-    private int recorded(Scenario scenario, String words) throws IOException {
+    private Original original(Seed seed, Scenario planned) throws IOException {
+        return Original.ofSeed(
+                session().histories(),
+                seed,
+                planned,
+                programs.query(planned, bug, workload, nodes));
+    }
+
+    private int repeat(Original original, String words) throws IOException {
+        var _ = checkable(original.scenario());
         NodeCode code = code(bug);
-        return begin(ofSearch(scenario), Recorded.of(scenario, code), code, words);
+        Reproduction found = Reproduction.of(original, code);
+        Recorded run = Recorded.of(found.scenario(), code);
+        return begin(original, found, run, code, lastingName(original, run, words));
     }
 
-    /**
-     * Returns the run of a seed. Its original is the failure of a recent search, if there is one.
-     */
-    private Reproduction ofSearch(Scenario scenario) throws IOException {
-        Showed original =
-                CampaignFolder.showed(
-                        session().histories(),
-                        scenario,
-                        programs.words(scenario),
-                        programs.with(bug));
-        return new Reproduction(scenario, "", false, original);
+    /** Names a failed run for the session's script, so that later versions do not mistake it. */
+    private static String lastingName(Original original, Recorded run, String given) {
+        Seed seed = original.seed();
+        if (seed != null && original.file() != null) {
+            return ShellWords.quoted(original.file().toString());
+        }
+        return seed != null && seed.simulation() == null && run.result().failed()
+                ? Seed.here(seed.number()).toString()
+                : given;
     }
 
-    private int saved(Path file, String words) throws IOException {
-        Scenario scenario = checkable(ScenarioFile.read(file));
-        NodeCode code = code(bug);
-        Reproduction found = Reproduction.of(scenario, ScenarioFile.showed(file), code);
-        return begin(found, Recorded.of(found.scenario(), code), code, words);
-    }
-
-    private int begin(Reproduction found, Recorded run, NodeCode code, String words)
+    private int begin(
+            Original original, Reproduction found, Recorded run, NodeCode code, String words)
             throws IOException {
         LiveCluster up =
                 take(
@@ -260,7 +271,13 @@ public final class LoadCommand extends Verb {
                                 bug,
                                 programs.given()));
         Judgment judgment = run.result().judgment();
-        String note = found.note(run.result(), programs.with(bug));
+        String note =
+                Stream.of(
+                                original.substitution(),
+                                found.note(run.result(), programs.with(bug)),
+                                judgment.outcome() == Outcome.VALID ? original.caveat() : "")
+                        .filter(sentence -> !sentence.isEmpty())
+                        .collect(Collectors.joining(" "));
         int status = found.outcome(Outcome.VALID).exitStatus();
         if (isJson()) {
             Map<String, Object> object = new LinkedHashMap<>();

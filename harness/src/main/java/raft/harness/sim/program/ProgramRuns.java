@@ -12,6 +12,7 @@ import raft.harness.program.Abilities;
 import raft.harness.program.NodeProcess;
 import raft.harness.program.ProcessGuard;
 import raft.harness.program.Program;
+import raft.harness.program.ProgramFiles;
 import raft.harness.sim.Keyed;
 import raft.harness.sim.Keyed.Purpose;
 import raft.harness.sim.NodeCode;
@@ -70,6 +71,7 @@ public final class ProgramRuns {
     private static final int SEARCH_CONCURRENCY = 30;
 
     private final Program program;
+    private final ProgramFiles files;
     private final Abilities abilities;
     private final ProcessPool pool;
 
@@ -81,6 +83,7 @@ public final class ProgramRuns {
             throw new IllegalArgumentException("the program does not support virtual time");
         }
         this.program = program;
+        this.files = ProgramFiles.of(program);
         this.abilities = abilities;
         this.pool = new ProcessPool(program, abilities.disk());
     }
@@ -151,6 +154,7 @@ public final class ProgramRuns {
      */
     private NodeCode code(BiFunction<ProgramNode, Path, StepNode> steps) {
         return NodeCode.of(
+                files,
                 options -> {
                     Path folder = temporaryFolder();
                     try {

@@ -1,0 +1,75 @@
+package raft.shell.test;
+
+import raft.harness.files.ShellWords;
+import raft.harness.report.ShortPath;
+import raft.harness.sim.NodeChoice;
+import raft.harness.sim.NodeCode;
+import raft.harness.sim.Original;
+import raft.harness.sim.Reproduction;
+import raft.harness.sim.Seed;
+import raft.harness.subject.Subject;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Decides whether a valid simulated test says anything about the run that it should repeat. */
+final class RepeatedRun {
+    /**
+     * @param note what the user must know, or ""
+     * @param doubtful whether a failure of the original run may still be there
+     */
+    record Finding(String note, boolean doubtful) {
+        static final Finding NONE = new Finding("", false);
+    }
+
+    private RepeatedRun() {}
+
+    /** Judges a valid test that was meant to repeat this scenario. */
+    static Finding ofScenario(Path file, Subject subject, ProgramTest programs) throws IOException {
+        Original original = Original.ofFile(file);
+        if (!original.showed().isFailureElsewhere()) {
+            return Finding.NONE;
+        }
+        NodeCode code = programs.code();
+        Reproduction found = code == null ? null : Reproduction.of(original, code);
+        if (found != null && found.pass() == Reproduction.Pass.FIXED) {
+            return new Finding(found.note(), false);
+        }
+        return new Finding(
+                (found != null && found.pass() == Reproduction.Pass.DOUBTFUL
+                                ? found.note()
+                                : "Another version of the simulation saved a failure of this test,"
+                                        + " and this run does not show that it is fixed.")
+                        + " To repeat the saved run: "
+                        + ShellWords.lab("sim replay ")
+                        + ShortPath.argument(file)
+                        + new NodeChoice(subject.choice().bin(), subject.choice().bug()).words(),
+                true);
+    }
+
+    /**
+     * Judges a valid test with {@code --seed}.
+     *
+     * @param run the test's folder
+     * @param looksPrinted whether the command may be one that the lab printed
+     */
+    static Finding ofSeed(
+            Seed seed, Path run, Subject subject, ProgramTest programs, boolean looksPrinted)
+            throws IOException {
+        Path saved = SeedOrigin.scenario(run, seed);
+        if (saved != null) {
+            return ofScenario(saved, subject, programs);
+        }
+        return seed.isOfOtherSimulation()
+                ? new Finding(
+                        "The seed "
+                                + seed
+                                + " is from another version of the simulation, so this was another"
+                                + " run. To repeat the original, give its scenario.json to 'sim"
+                                + " replay'. For this version's run, write --seed "
+                                + Seed.here(seed.number())
+                                + ".",
+                        true)
+                : new Finding(looksPrinted ? seed.caveat() : "", false);
+    }
+}
