@@ -1,0 +1,99 @@
+package raft.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import raft.harness.sim.Simulation;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Arrays;
+
+/** A scenario of another simulation is a regression test for the user's program. */
+final class RegressionScenarioTest {
+    private static final Path RELEASE = Releases.FOLDER.resolve("51923053");
+
+    @TempDir Path folder;
+
+    private final StringWriter out = new StringWriter();
+    private Path scenario = Path.of("");
+    private Path program = Path.of("");
+
+    @BeforeEach
+    void saveTheFailure() throws IOException {
+        program = Files.copy(RELEASE.resolve("careless.py.txt"), folder.resolve("node.py"));
+        scenario = Files.copy(RELEASE.resolve("scenario-storm.json"), folder.resolve("old.json"));
+        FileTime yesterday = FileTime.from(Instant.now().minusSeconds(86_400));
+        Files.setLastModifiedTime(program, yesterday);
+        Files.setLastModifiedTime(scenario, yesterday);
+    }
+
+    @Test
+    void correctedProgramIsValid() throws IOException {
+        correct();
+
+        assertThat(run("sim", "replay", scenario.toString())).as("%s", out).isZero();
+        assertThat(out.toString()).contains("node.py is newer than the scenario", "VALID");
+    }
+
+    @Tag("nightly")
+    @Test
+    void correctedProgramIsValidInATestUnlessAFaultWasLeftOut() throws IOException {
+        correct();
+        assertThat(test()).as("%s", out).isZero();
+
+        Files.writeString(
+                scenario, Files.readString(scenario).replace("kill-majority", "disk-bit-flip"));
+        Files.setLastModifiedTime(scenario, FileTime.fromMillis(0));
+        assertThat(run("sim", "replay", scenario.toString())).as("%s", out).isEqualTo(2);
+        assertThat(out.toString()).contains("could not be injected");
+    }
+
+    /** The edited scenario stands for a simulation that misses the bug. */
+    @Tag("nightly")
+    @Test
+    void unchangedProgramIsNeverValid() throws IOException {
+        String small = folder.resolve("small.json").toString();
+        assertThat(run("sim", "shrink", scenario.toString(), "--budget", "1", "--file", small))
+                .isOne();
+        Files.writeString(
+                scenario,
+                Files.readString(Path.of(small))
+                        .replace(Simulation.name(), "0000abcd")
+                        .replaceFirst(
+                                "(?s)\"faults\" : \\[.*", "\"faults\" : [ ], \"script\" : [ ] }"));
+        Files.setLastModifiedTime(program, FileTime.from(Instant.now().plusSeconds(60)));
+
+        assertThat(test()).as("%s", out).isEqualTo(2);
+        assertThat(out.toString()).contains("Nothing shows that the program has changed");
+
+        correct();
+        assertThat(test()).as("%s", out).isZero();
+    }
+
+    private void correct() throws IOException {
+        Files.writeString(
+                program,
+                Files.readString(program)
+                        .replace("in (None, source)\n", "in (None, source) and fresh\n"));
+    }
+
+    private int test() {
+        return run("test", "--replay", scenario.toString(), "--store", folder.toString());
+    }
+
+    private int run(String... words) {
+        String[] all = Arrays.copyOf(words, words.length + 1);
+        all[words.length] = "--bin=python3 " + program;
+        out.getBuffer().setLength(0);
+        return Commands.execute(out, out, all);
+    }
+}
