@@ -119,6 +119,7 @@ public final class Main implements Runnable {
                             err.flush();
                         });
         session.setColour(isTerminal("out") && System.getenv("NO_COLOR") == null);
+        session.setKeyboard(isTerminal("in") && isTerminal("err"));
         session.setColumns(Integer.getInteger("raft.terminal.columns", 80));
         return session;
     }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -20,6 +21,7 @@ import raft.harness.report.RunFiles;
 import raft.harness.report.RunList;
 import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.Showed;
+import raft.shell.command.Consent;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.InSession;
 import raft.shell.drive.ClusterCommand;
@@ -62,6 +64,8 @@ final class WatchCommand implements Callable<Integer>, InSession {
             paramLabel = "CLUSTER|RUN",
             description = "a running cluster's id, a recorded run or a seed")
     @Nullable String what;
+
+    @Mixin private Consent consent = new Consent();
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -116,12 +120,18 @@ final class WatchCommand implements Callable<Integer>, InSession {
             String run = cluster != null ? cluster : recorded(String.valueOf(what));
             int opened =
                     cluster != null
-                            ? verbs.execute("attach", cluster)
-                            : play(own, run) ? ExitStatus.VALID : verbs.execute("load", run);
+                            ? verbs.execute(open("attach", cluster))
+                            : play(own, run) ? ExitStatus.VALID : verbs.execute(open("load", run));
             return opened == ExitStatus.VALID ? watch(terminal, own) : opened;
         } finally {
             FileTools.deleteTree(folder);
         }
+    }
+
+    private String[] open(String verb, String run) {
+        return consent.isGiven()
+                ? new String[] {verb, run, Consent.OPTION}
+                : new String[] {verb, run};
     }
 
     private int watch(Terminal terminal, Session shown) throws IOException, InterruptedException {

@@ -32,6 +32,7 @@ import raft.harness.sim.NodeChoice;
 import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.Showed;
 import raft.shell.command.Candidates;
+import raft.shell.command.Consent;
 import raft.shell.command.DurationOption;
 import raft.shell.history.Histories;
 import raft.shell.history.HistoryCheck;
@@ -116,11 +117,13 @@ public final class WhyCommand implements Callable<Integer> {
 
     @Mixin private MeaningOptions meaningOptions = new MeaningOptions();
 
+    @Mixin private Consent consent = new Consent();
+
     @Mixin private Histories histories = new Histories();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        WhyReplays replays = new WhyReplays(histories);
+        WhyReplays replays = new WhyReplays(histories, consent);
         if (run != null && WhyReplays.isRepeatable(Path.of(run))) {
             if (checksAgain() || save != null) {
                 throw new UsageException(

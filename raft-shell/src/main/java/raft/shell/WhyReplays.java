@@ -16,9 +16,12 @@ import raft.harness.sim.travel.JourneyFile;
 import raft.harness.sim.travel.Recorded;
 import raft.harness.sim.travel.Story;
 import raft.harness.sim.travel.Travel;
+import raft.shell.command.Consent;
+import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;
 import raft.shell.history.Histories;
 import raft.shell.live.Session;
+import raft.shell.live.UsageException;
 import raft.shell.repl.LineWords;
 import raft.shell.test.SimCommand;
 import raft.shell.timetravel.StoryView;
@@ -35,6 +38,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 
 /**
@@ -45,20 +49,23 @@ final class WhyReplays {
     private static final int STORY_LINES = 8;
 
     private final Histories histories;
+    private final Consent consent;
 
     /** The exit status of 'sim replay', and whether its run differed from the original. */
     private record Replayed(int status, boolean wasOtherRun) {}
 
-    WhyReplays(Histories histories) {
+    WhyReplays(Histories histories, Consent consent) {
         this.histories = histories;
+        this.consent = consent;
     }
 
     /** Explains a failure of 'sim run', which saves no history. */
     int ofSearch(CampaignFolder.Found found) throws IOException {
         CampaignFolder.Failure failure = found.failure();
         Path file = found.scenarioInsteadOfSeed();
-        Showed saved = file == null ? Showed.NOTHING : ScenarioFile.showed(file);
-        NodeChoice nodes = file == null || saved.nodes() != null ? saved.nodes() : found.nodes();
+        Showed scenario = file == null ? Showed.NOTHING : ScenarioFile.showed(file);
+        NodeChoice nodes =
+                file == null || scenario.nodes() != null ? scenario.nodes() : found.nodes();
         String repeat = failure.repeat();
         // A search of an earlier release names the options of that release.
         String line = repeat + (failure.explain().isEmpty() ? " --quiet" : "");
@@ -70,16 +77,49 @@ final class WhyReplays {
         if (histories.json()) {
             return printJson(original, failure.what(), repeat);
         }
+        Path saved = found.folder().resolve("failures.jsonl");
+        consent.require(nodesOf(line, saved), saved);
         say("The newest violation is from 'sim run', seed " + failure.seed() + ". Repeating it:");
         histories.out().println(repeat);
         histories.out().println();
-        Replayed replayed = replay(line, original);
+        Replayed replayed = replay(line + trust(), original);
         if (replayed.wasOtherRun) {
             histories.out().println();
             say("The search found:");
             say(failure.what());
         }
         return conclude(replayed, original, repeat);
+    }
+
+    /**
+     * Returns the nodes that a saved command line names.
+     *
+     * @throws UsageException if it is any other command than 'sim replay'
+     */
+    private NodeChoice nodesOf(String line, Path saved) {
+        try (Session there = new Session(histories.root(), _ -> {})) {
+            var call = translated(there, line);
+            if (call.parser()
+                                    .parseArgs(call.words().toArray(String[]::new))
+                                    .asCommandLineList()
+                                    .getLast()
+                                    .getCommand()
+                            instanceof SimCommand.Replay replay
+                    && !call.words().stream().anyMatch(word -> word.startsWith(Consent.OPTION))) {
+                return replay.nodes();
+            }
+        } catch (CommandLine.ParameterException | NoSuchElementException e) { // It is no command.
+        }
+        throw new UsageException(
+                ShortPath.of(saved)
+                        + " is damaged: '"
+                        + line
+                        + "' does not repeat a run; give a scenario of its folder to 'why'");
+    }
+
+    private static Dialect.Translation translated(Session session, String line) {
+        List<String> words = LineWords.commands(line).getFirst();
+        return Main.translated(session, words.subList(1, words.size()));
     }
 
     /** Returns whether {@link #ofFile} can explain this file. */
@@ -104,10 +144,18 @@ final class WhyReplays {
         if (histories.json()) {
             return printJson(original, requirement(original), repeat);
         }
+        if (given.words().isEmpty()) {
+            consent.require(nodes, file);
+        }
         say("Repeating the saved run:");
         histories.out().println(repeat);
         histories.out().println();
-        return conclude(replay(repeat, original), original, repeat);
+        return conclude(replay(repeat + trust(), original), original, repeat);
+    }
+
+    /** The replay may meet further files that name nodes. */
+    private String trust() {
+        return consent.isGiven() ? " " + Consent.OPTION : "";
     }
 
     private static String requirement(Showed original) {
@@ -133,10 +181,9 @@ final class WhyReplays {
 
     /** Runs a command line of 'sim replay'. */
     private Replayed replay(String line, Showed original) {
-        List<String> words = LineWords.commands(line).getFirst();
         List<SimCommand.Replay> ran = new ArrayList<>();
         try (Session there = new Session(histories.root(), _ -> {})) {
-            var call = Main.translated(there, words.subList(1, words.size()));
+            var call = translated(there, line);
             CommandLine.IExecutionStrategy usual = call.parser().getExecutionStrategy();
             call.parser()
                     .setExecutionStrategy(
@@ -185,10 +232,23 @@ final class WhyReplays {
                 || !Session.canCheck(ScenarioFile.read(scenario).workload())) {
             return false;
         }
+        String refusal = consent.refusal(nodes, scenario);
+        if (!refusal.isEmpty()) {
+            histories.out().println();
+            say("To tell how it came about, the lab must repeat the run. " + refusal + ".");
+            return false;
+        }
         // Loading a run records it again, so use a temporary folder.
         Path folder = Files.createTempDirectory("raft-why");
         try (Session there = new Session(folder, _ -> {})) {
-            var _ = run(there, "load", scenario.toString());
+            var _ =
+                    run(
+                            there,
+                            ShellWords.split(
+                                            "load "
+                                                    + ShellWords.quoted(scenario.toString())
+                                                    + nodes.words())
+                                    .toArray(String[]::new));
             Recorded replay =
                     there.clusterOrNull() == null ? null : there.cluster().travel(Travel::original);
             if (replay == null) {

@@ -35,7 +35,7 @@ final class OtherSimulationTest {
         String bin = "python3 " + files.resolve("careless.py.txt");
         replace(search.resolve("campaign.json"), "./careless.py", bin);
 
-        assertThat(run("why " + search)).as("%s", out).isOne();
+        assertThat(run("why --trust " + search)).as("%s", out).isOne();
         assertThat(out.toString()).contains("seed-1.json --bin", "voted for", "How it came about");
 
         shell(files.resolve("store"), "load 1 --time-limit 5s --bin '" + bin + "'");

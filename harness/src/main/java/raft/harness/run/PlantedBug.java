@@ -48,7 +48,12 @@ public record PlantedBug(String id, String title, String file, String find, Stri
      * @throws IllegalArgumentException if the bug does not exist or the file does not describe one
      */
     public static PlantedBug named(String id) {
-        return UserText.hasExtension(id, FILE_ENDING) ? read(Path.of(id)) : ours(id);
+        return isFile(id) ? read(Path.of(id)) : ours(id);
+    }
+
+    /** Returns whether a value of {@code --bug} names a file, and none of the lab's own bugs. */
+    public static boolean isFile(String id) {
+        return UserText.hasExtension(id, FILE_ENDING);
     }
 
     private static PlantedBug read(Path path) {

@@ -10,6 +10,7 @@ import raft.harness.files.UserJson;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
+import raft.harness.os.SudoFiles;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
 
@@ -181,6 +182,7 @@ public final class CampaignFolder {
         for (int again = 2; Files.exists(path); again++) {
             path = path.resolveSibling(TIME.format(now) + "-" + fromSeed + "." + again);
         }
+        SudoFiles.writesIn(root);
         Files.createDirectories(path);
         return new CampaignFolder(path);
     }

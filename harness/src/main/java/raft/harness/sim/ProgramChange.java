@@ -2,16 +2,15 @@ package raft.harness.sim;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.Git;
 import raft.harness.files.UserJson;
 import raft.harness.program.Program;
 import raft.harness.program.ProgramFiles;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
@@ -44,12 +43,13 @@ final class ProgramChange {
     /** Looks for a file of the program that was edited after the scenario was saved. */
     private static String edit(Path scenario, ProgramFiles now) throws IOException {
         Path saved = scenario.toRealPath();
-        Path folder = saved.resolveSibling("");
-        String commit = git(folder, "log", "-1", "--format=%H", "--", saved.toString());
+
         for (Path named : now.files()) {
             Path file = named.toRealPath();
+            Path folder = file.resolveSibling("");
+            String commit = Git.ask(folder, "log", "-1", "--format=%H", "--", saved.toString());
             // A checkout gives files new times, so only Git knows the age of its files.
-            if (!commit.isEmpty() && !git(folder, "ls-files", "--", file.toString()).isEmpty()) {
+            if (!commit.isEmpty() && Git.tracks(folder, file)) {
                 if (differsInGit(folder, commit, file)) {
                     return "Git shows a change to " + file.getFileName();
                 }
@@ -65,7 +65,14 @@ final class ProgramChange {
     /** A fix and its regression test are often one commit, so that commit counts too. */
     private static boolean differsInGit(Path folder, String commit, Path file) {
         for (String base : List.of(commit, commit + "^")) {
-            if (!git(folder, "diff", "--name-only", "--diff-filter=M", base, "--", file.toString())
+            if (!Git.ask(
+                            folder,
+                            "diff",
+                            "--name-only",
+                            "--diff-filter=M",
+                            base,
+                            "--",
+                            file.toString())
                     .isEmpty()) {
                 return true;
             }
@@ -102,26 +109,5 @@ final class ProgramChange {
                 .tree()
                 .path(isOfRun ? "bin" : "program")
                 .stringValue(null);
-    }
-
-    /** Returns Git's output, or "" if Git is missing or fails. */
-    private static String git(Path folder, String... arguments) {
-        List<String> command =
-                new ArrayList<>(List.of("git", "--literal-pathspecs", "-c", "core.fsmonitor="));
-        command.addAll(List.of(arguments));
-        try {
-            Process git =
-                    new ProcessBuilder(command)
-                            .directory(folder.toFile())
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            String output = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return git.waitFor() == 0 ? output.strip() : "";
-        } catch (IOException e) {
-            return "";
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return "";
-        }
     }
 }

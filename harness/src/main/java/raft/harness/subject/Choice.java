@@ -7,6 +7,7 @@ import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
 import raft.harness.host.Equipment;
 import raft.harness.program.Program;
+import raft.harness.sim.NodeChoice;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -171,6 +172,11 @@ public record Choice(
     /** Returns whether our own node could run in Docker as well as in the simulation. */
     public boolean leavesClusterOpen() {
         return isOwnNode() && cluster == null && !tls && diskBytes == null && !nodes.isGiven();
+    }
+
+    /** Returns the options that a saved scenario needs to name its nodes. */
+    public NodeChoice simulatedNodes() {
+        return new NodeChoice(bin, bug);
     }
 
     public Choice withCluster(String kind) {

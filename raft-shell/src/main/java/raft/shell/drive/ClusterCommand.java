@@ -3,6 +3,7 @@ package raft.shell.drive;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 import raft.checker.history.History;
@@ -21,6 +22,7 @@ import raft.harness.report.FaultSpan;
 import raft.harness.report.RunFiles;
 import raft.harness.run.PlantedBug;
 import raft.harness.subject.Subject;
+import raft.shell.command.Consent;
 import raft.shell.command.Verb;
 import raft.shell.live.LiveCluster;
 import raft.shell.live.UsageException;
@@ -98,6 +100,8 @@ public final class ClusterCommand {
                 paramLabel = "CLUSTER",
                 description = "the cluster's id, or the folder of its run (default: list all)")
         protected @Nullable String id;
+
+        @Mixin Consent consent = new Consent();
 
         @Override
         public Integer call() throws IOException, InterruptedException {
@@ -196,7 +200,13 @@ public final class ClusterCommand {
 
         private Cluster guestOf(RunningCluster other, Path folder) {
             try {
-                Subject subject = SubjectOptions.read(new RunFiles(Path.of(other.record())).test());
+                Path record = Path.of(other.record());
+                Subject subject =
+                        SubjectOptions.read(
+                                new RunFiles(record).test(),
+                                options ->
+                                        consent.requireToJoin(
+                                                options, record.resolve("test.json")));
                 return subject == null ? new GuestCluster(other) : subject.attach(other, folder);
             } catch (UsageException e) {
                 err().println("you can only look at this cluster: " + e.getMessage());

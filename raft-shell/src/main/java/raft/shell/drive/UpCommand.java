@@ -22,6 +22,7 @@ import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
 import raft.shell.command.ClusterKind;
 import raft.shell.command.DurationOption;
+import raft.shell.command.OwnPrograms;
 import raft.shell.command.Verb;
 import raft.shell.live.LiveCluster;
 import raft.shell.live.Session;
@@ -151,6 +152,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                         : subject.nodes();
         long startNanos = System.nanoTime();
         subject.prepare(names);
+        OwnPrograms.ofUser().add(subject.choice().simulatedNodes());
         Session.Origin origin =
                 new Session.Origin(
                         command(subject, chosen),

@@ -78,6 +78,7 @@ public final class Session implements AutoCloseable {
     private volatile Consumer<String> announce;
     private volatile @Nullable LiveCluster cluster;
     private volatile boolean interactive;
+    private volatile boolean hasKeyboard;
     private @Nullable Origin origin;
 
     /** The folder of a run that other processes can follow. */
@@ -121,6 +122,15 @@ public final class Session implements AutoCloseable {
 
     public void setInteractive(boolean now) {
         interactive = now;
+    }
+
+    /** Returns whether a command may read an answer from standard input. The prompt owns that. */
+    public boolean canAsk() {
+        return hasKeyboard && !interactive;
+    }
+
+    public void setKeyboard(boolean has) {
+        hasKeyboard = has;
     }
 
     /** Returns the terminal's width. */

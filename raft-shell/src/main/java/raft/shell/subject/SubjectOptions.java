@@ -6,6 +6,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import raft.harness.files.ShellWords;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -244,9 +246,10 @@ public class SubjectOptions {
      * Returns what a run has tested, or null if its version of the lab did not record that.
      *
      * @param test the run's test.json
+     * @param consent is shown the options if they name a program, and may throw
      * @throws UsageException if the subject's files are gone
      */
-    public static @Nullable Subject read(JsonNode test) {
+    public static @Nullable Subject read(JsonNode test, Consumer<String> consent) {
         JsonNode source = test.path("source");
         if (!source.isObject()) {
             return null;
@@ -259,6 +262,10 @@ public class SubjectOptions {
                 .parseArgs(
                         RelativePaths.rebased(words, Path.of(source.path("folder").asString("")))
                                 .toArray(String[]::new));
-        return subject(options.choice(List.of()));
+        Choice choice = options.choice(List.of());
+        if (!choice.isOwnNode()) {
+            consent.accept(ShellWords.line(words));
+        }
+        return subject(choice);
     }
 }

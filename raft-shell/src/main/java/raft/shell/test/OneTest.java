@@ -21,7 +21,6 @@ import raft.harness.run.PlanFile;
 import raft.harness.run.Policy;
 import raft.harness.run.TestRun;
 import raft.harness.sim.CampaignFolder;
-import raft.harness.sim.NodeChoice;
 import raft.harness.sim.ScenarioFile;
 import raft.harness.sim.Seed;
 import raft.harness.sim.Showed;
@@ -33,6 +32,7 @@ import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
 import raft.harness.workload.Workload;
 import raft.shell.command.Home;
+import raft.shell.command.OwnPrograms;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -129,6 +129,7 @@ final class OneTest {
                             progress,
                             () -> stop.isRequested() || isOver.getAsBoolean());
             if (hasScenario) {
+                OwnPrograms.ofUser().add(subject.choice().simulatedNodes());
                 keepScenario(results, simulation, stop.isRequested() || isOver.getAsBoolean());
             }
             return results;
@@ -220,7 +221,7 @@ final class OneTest {
                                 !wasStopped && started instanceof SimulatedCluster simulated
                                         ? Long.toHexString(simulated.digest())
                                         : null,
-                                new NodeChoice(subject.choice().bin(), subject.choice().bug()),
+                                subject.choice().simulatedNodes(),
                                 null)
                         .by(programs.files()));
     }

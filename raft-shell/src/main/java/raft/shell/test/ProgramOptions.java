@@ -10,6 +10,7 @@ import raft.harness.sim.NodeChoice;
 import raft.harness.sim.Scenario;
 import raft.harness.sim.program.ProgramRuns;
 import raft.harness.subject.Programs;
+import raft.shell.command.Consent;
 import raft.shell.live.UsageException;
 import raft.shell.subject.SubjectOptions;
 
@@ -104,15 +105,21 @@ public final class ProgramOptions {
      * @param bug the value of --bug
      * @return the planted bug to use, or null
      */
-    public @Nullable String useNodesOf(Path file, @Nullable String bug) {
+    public @Nullable String useNodesOf(Path file, @Nullable String bug, Consent consent) {
         if (bug != null || isGiven()) {
             return bug;
         }
-        JsonNode test = new RunFiles(file.resolveSibling("")).test();
-        if (test.path("bin").isString()) {
-            setDefault(test.path("bin").asString());
+        Path folder = file.resolveSibling("");
+        JsonNode test = new RunFiles(folder).test();
+        NodeChoice nodes =
+                new NodeChoice(
+                        test.path("bin").stringValue(null),
+                        test.path("plantedBug").stringValue(null));
+        consent.require(nodes, folder.resolve("test.json"));
+        if (nodes.bin() != null) {
+            setDefault(nodes.bin());
         }
-        return test.path("plantedBug").isString() ? test.path("plantedBug").asString() : null;
+        return nodes.bug();
     }
 
     /** Returns " --bin PROGRAM" for the command that repeats the run, or "" without --bin. */

@@ -2,7 +2,6 @@ package raft.shell.test;
 
 import raft.harness.files.ShellWords;
 import raft.harness.report.ShortPath;
-import raft.harness.sim.NodeChoice;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.Original;
 import raft.harness.sim.Reproduction;
@@ -43,7 +42,7 @@ final class RepeatedRun {
                         + " To repeat the saved run: "
                         + ShellWords.lab("sim replay ")
                         + ShortPath.argument(file)
-                        + new NodeChoice(subject.choice().bin(), subject.choice().bug()).words(),
+                        + subject.choice().simulatedNodes().words(),
                 true);
     }
 

@@ -43,10 +43,13 @@ import raft.harness.subject.Simulated;
 import raft.harness.subject.Subjects;
 import raft.harness.workload.Workloads;
 import raft.shell.command.Candidates;
+import raft.shell.command.Consent;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
+import raft.shell.command.InSession;
 import raft.shell.command.OutputForm;
 import raft.shell.command.SecondsOption;
+import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.subject.LabFiles;
 import raft.shell.timetravel.StoryView;
@@ -166,7 +169,7 @@ public final class SimCommand implements Runnable {
     }
 
     /** The run to repeat: a seed with its settings, or a scenario file. */
-    static final class Chosen {
+    static final class Chosen implements InSession {
         @Parameters(
                 paramLabel = "SEED|FILE",
                 description =
@@ -207,14 +210,20 @@ public final class SimCommand implements Runnable {
         @Mixin ProgramOptions programs = new ProgramOptions();
 
         private @Nullable ProgramRuns runs;
+        private @Nullable Session session;
+
+        @Override
+        public void enter(Session entered) {
+            session = entered;
+        }
 
         /**
          * If the file is in a run's folder, uses that run's nodes, unless the user named others.
          */
-        void useNodesOfItsRun(PrintWriter out) {
+        void useNodesOfItsRun(PrintWriter out, Consent consent) {
             String given = words();
             if (Files.isRegularFile(Path.of(what))) {
-                bug = programs.useNodesOf(Path.of(what), bug);
+                bug = programs.useNodesOf(Path.of(what), bug, consent);
             }
             if (!words().equals(given)) {
                 print(out, "using" + words() + ", as the recorded run did");
@@ -244,7 +253,7 @@ public final class SimCommand implements Runnable {
                     known != null
                             ? new Original(scenario, known, null, seed)
                             : Original.ofSeed(
-                                    Home.histories(),
+                                    Home.histories(session),
                                     seed,
                                     scenario,
                                     programs.query(scenario, bug, workload, nodes));
@@ -285,6 +294,8 @@ public final class SimCommand implements Runnable {
 
         @Mixin Chosen chosen = new Chosen();
 
+        @Mixin Consent consent = new Consent();
+
         @Option(names = "--events", description = "print every event")
         boolean events;
 
@@ -307,6 +318,11 @@ public final class SimCommand implements Runnable {
             asked = original;
         }
 
+        /** Returns the nodes that the command line names. */
+        public NodeChoice nodes() {
+            return chosen.nodeChoice();
+        }
+
         /** Returns whether the replay was not the run of {@link #explainOnly}. */
         public boolean wasOtherRun() {
             return wasOtherRun;
@@ -315,7 +331,7 @@ public final class SimCommand implements Runnable {
         @Override
         public Integer call() throws IOException, InterruptedException {
             PrintWriter out = spec.commandLine().getOut();
-            chosen.useNodesOfItsRun(out);
+            chosen.useNodesOfItsRun(out, consent);
             if (JourneyFile.isOne(Path.of(chosen.what))) {
                 return journey(JourneyFile.read(Path.of(chosen.what)), out);
             }
@@ -418,10 +434,11 @@ public final class SimCommand implements Runnable {
         /** Repeats a session that was saved in the shell. */
         private int journey(Journey saved, PrintWriter out)
                 throws IOException, InterruptedException {
-            NodeCode code =
-                    chosen.bug != null || chosen.programs.isGiven()
-                            ? chosen.code(spec)
-                            : code(spec, saved.plant());
+            boolean isNamed = chosen.bug != null || chosen.programs.isGiven();
+            if (!isNamed) {
+                consent.require(new NodeChoice(null, saved.plant()), Path.of(chosen.what));
+            }
+            NodeCode code = isNamed ? chosen.code(spec) : code(spec, saved.plant());
             Reenactment.Result repeated = Reenactment.of(saved, code);
             note(out, repeated.note());
             Journey journey = repeated.journey();
@@ -489,6 +506,8 @@ public final class SimCommand implements Runnable {
     static final class Shrink implements Callable<Integer> {
         @Mixin Chosen chosen = new Chosen();
 
+        @Mixin Consent consent = new Consent();
+
         @Option(
                 names = "--budget",
                 paramLabel = "DURATION",
@@ -516,7 +535,7 @@ public final class SimCommand implements Runnable {
                 throw new UsageException(
                         "shrinking would overwrite " + input + "; name another file with --file");
             }
-            chosen.useNodesOfItsRun(out);
+            chosen.useNodesOfItsRun(out, consent);
             NodeCode code = chosen.code(spec);
             Original original = chosen.original(spec, null);
             Reproduction found = Reproduction.of(original, code);

@@ -33,6 +33,7 @@ import raft.shell.command.Candidates;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
+import raft.shell.command.OwnPrograms;
 import raft.shell.command.ProgressLine;
 import raft.shell.command.SecondsOption;
 import raft.shell.live.Session;
@@ -240,6 +241,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         if (runs != null) {
             checkRepeats(runs);
         }
+        OwnPrograms.ofUser().add(programs.with(bug));
         CampaignFolder folder = CampaignFolder.create(root, firstSeed, Instant.now());
         Campaign.Totals totals = search(code, folder);
         folder.ended(parameters(), totals);

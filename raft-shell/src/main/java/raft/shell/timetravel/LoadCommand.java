@@ -15,6 +15,7 @@ import raft.harness.judge.Outcome;
 import raft.harness.report.RunList;
 import raft.harness.run.PlantedBug;
 import raft.harness.sim.Divergence;
+import raft.harness.sim.NodeChoice;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.Original;
 import raft.harness.sim.Reproduction;
@@ -31,6 +32,7 @@ import raft.harness.sim.travel.Recorded;
 import raft.harness.sim.travel.Reenactment;
 import raft.harness.sim.travel.Travel;
 import raft.harness.subject.Simulated;
+import raft.shell.command.Consent;
 import raft.shell.command.DurationOption;
 import raft.shell.command.Verb;
 import raft.shell.drive.ClusterCommand;
@@ -113,6 +115,8 @@ public final class LoadCommand extends Verb {
 
     @Mixin ProgramOptions programs = new ProgramOptions();
 
+    @Mixin Consent consent = new Consent();
+
     /** Creates runs of the user's program; null for our own node. */
     private @Nullable ProgramRuns runs;
 
@@ -124,7 +128,7 @@ public final class LoadCommand extends Verb {
         Seed seed = what == null ? null : Seed.parse(what);
         if (what != null && seed == null) {
             Path file = file(what);
-            bug = programs.useNodesOf(file, bug);
+            bug = programs.useNodesOf(file, bug, consent);
             findProgram();
             return JourneyFile.isOne(file)
                     ? journey(JourneyFile.read(file), file)
@@ -373,6 +377,9 @@ public final class LoadCommand extends Verb {
      * it was saved.
      */
     private int journey(Journey saved, Path file) throws IOException, InterruptedException {
+        if (bug == null) {
+            consent.require(new NodeChoice(null, saved.plant()), file);
+        }
         String bugId = bug != null ? bug : saved.plant();
         NodeCode code = code(bugId);
         Reenactment.Result repeated = Reenactment.of(saved, code);

@@ -1,0 +1,106 @@
+package raft.shell.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import raft.harness.files.Git;
+import raft.harness.os.User;
+import raft.harness.sim.NodeChoice;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+final class OwnProgramsTest {
+    @TempDir private Path top;
+    private Path project;
+    private OwnPrograms own;
+    private Path node;
+    private Path saved;
+
+    @BeforeEach
+    void makeProject() throws IOException {
+        project = top.toRealPath().resolve("project");
+        own = in(project);
+        node = file("project/node.py", "");
+        saved = file("project/regressions/lost-write.json", "{}");
+    }
+
+    private OwnPrograms in(Path folder) {
+        return new OwnPrograms(
+                top.resolve("notes"), folder, new Trust(User.ofProcess(), List.of()));
+    }
+
+    private Path file(String name, String text) throws IOException {
+        Path file = top.toRealPath().resolve(name);
+        Files.createDirectories(file.getParent());
+        assertThat(Files.writeString(file, text).toFile().setExecutable(true)).isTrue();
+        return file;
+    }
+
+    private static NodeChoice bin(Object command) {
+        return new NodeChoice(command.toString(), null);
+    }
+
+    @Test
+    void labsOwnNodesAndPlainFilesOfTheProjectNeedNoConsent() {
+        for (NodeChoice nodes :
+                List.of(
+                        new NodeChoice(null, null),
+                        new NodeChoice(null, "L1"),
+                        bin(node),
+                        bin("python3 " + node))) {
+            assertThat(own.includes(nodes, saved)).as("%s", nodes).isTrue();
+        }
+    }
+
+    @Test
+    void everyOtherCommandNeedsIt() throws IOException {
+        Path delivered = file("project/regressions/python3", "");
+        for (NodeChoice nodes :
+                List.of(
+                        bin("sh -c 'echo hello'"),
+                        bin("rm " + node),
+                        bin("python3 -c " + node),
+                        bin(node + " --delete"),
+                        bin(file("outside.py", "")),
+                        bin(delivered),
+                        bin(delivered + " " + node),
+                        new NodeChoice(
+                                null, file("project/regressions/bug.json", "").toString()))) {
+            assertThat(own.includes(nodes, saved)).as("%s", nodes).isFalse();
+        }
+    }
+
+    @Test
+    void commandThatTheUserHasTestedNeedsNone() {
+        own.add(bin(node + " --fast"));
+        assertThat(own.includes(bin(node + " --fast"), saved)).isTrue();
+        assertThat(own.includes(bin(node + " --fast --delete"), saved)).isFalse();
+    }
+
+    @Test
+    void fileInTheProjectsRepositoryNeedsNone() {
+        Git.ask(project, "init");
+        assertThat(own.includes(bin(node + " --fast"), saved)).isFalse();
+        Git.ask(project, "add", ".");
+        assertThat(own.includes(bin(node + " --fast"), saved)).isTrue();
+    }
+
+    @Test
+    void runFromElsewhereNeedsIt() throws IOException {
+        String test = "{\"source\": {\"folder\": \"%s\"}}";
+        Path here = file("project/histories/a/test.json", test.formatted(project));
+        Path elsewhere = file("project/histories/b/test.json", test.formatted("/lab"));
+        assertThat(own.includes(bin(node), here)).isTrue();
+        assertThat(own.includes(bin(node), elsewhere)).isFalse();
+
+        Path inside = file("download/test.json", "{}");
+        assertThat(in(inside.getParent()).includes(bin(file("download/node.py", "")), inside))
+                .isFalse();
+    }
+}
