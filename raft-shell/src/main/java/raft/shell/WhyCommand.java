@@ -269,7 +269,9 @@ public final class WhyCommand implements Callable<Integer> {
                                                     "verdict",
                                                     verdict.label(),
                                                     "reasons",
-                                                    reasons)));
+                                                    reasons,
+                                                    "reason",
+                                                    String.join("; ", reasons))));
         } else {
             histories
                     .out()
