@@ -62,10 +62,11 @@ final class ProbeTest {
 
         List<String> answer() throws IOException {
             List<String> lines = new ArrayList<>();
-            String line;
-            while (!"done".equals(line = process.inputReader().readLine())) {
+            String line = process.inputReader().readLine();
+            while (!"done".equals(line)) {
                 assertThat(line).as("the line after %s", lines).isNotNull();
                 lines.add(line);
+                line = process.inputReader().readLine();
             }
             return lines;
         }
