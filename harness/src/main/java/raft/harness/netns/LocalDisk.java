@@ -46,10 +46,10 @@ final class LocalDisk implements NodeFiles, PowerSwitch, AutoCloseable {
      */
     private static final String PREPARE =
 """
-mount -n -t tmpfs -o mode=1777,size=%d none /dev/shm &&
+mount -n -t tmpfs -o mode=1777,$limit none /dev/shm &&
 mkdir -p $RAFT_SCRATCH/{originals,disk,tools} && mkdir -m 777 $RAFT_SCRATCH/launcher && originals=$RAFT_SCRATCH/originals &&
 mount -n --rbind / $originals && umount -n -l "$originals$(realpath /dev/shm)" &&
-cd / && : >$RAFT_SCRATCH/began && export TMPDIR=$RAFT_SCRATCH && printf %%s "$RAFT_HOSTS" >$RAFT_SCRATCH/hosts &&
+cd / && : >$RAFT_SCRATCH/began && export TMPDIR=$RAFT_SCRATCH && printf %s "$RAFT_HOSTS" >$RAFT_SCRATCH/hosts &&
 cp "$originals$RAFT_SCRIPTS"/{damage,power} ${RAFT_TOOLS:+"$originals$RAFT_TOOLS"/*} $RAFT_SCRATCH/tools &&
 chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
 """;
@@ -69,7 +69,9 @@ chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
             throws IOException {
         this.shell = shell;
         this.layout = layout;
-        shell.check(PREPARE.formatted(layout.limitBytes() + TOOL_BYTES), COMMAND_MILLIS);
+        shell.check(
+                "limit=" + limit(layout.limitBytes() + TOOL_BYTES) + "; " + PREPARE,
+                COMMAND_MILLIS);
         this.power =
                 !needsPower
                         ? Tool.missing(Needs.UNPREPARED)
@@ -79,7 +81,7 @@ chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
         try {
             if (power.value() == null) {
                 shell.check(
-                        "mount -n -t tmpfs -o size=" + layout.limitBytes() + " none " + DISK,
+                        "mount -n -t tmpfs -o " + limit(layout.limitBytes()) + " none " + DISK,
                         COMMAND_MILLIS);
             }
             shell.check(
@@ -96,6 +98,11 @@ chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
             close();
             throw e;
         }
+    }
+
+    /** Returns the options of a tmpfs. An empty file takes about 1 KB of memory too. */
+    private static String limit(long bytes) {
+        return "size=" + bytes + ",nr_inodes=" + bytes / 1024;
     }
 
     /** Returns the path at which a node can read a file of the machine, whatever covers it. */

@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 public final class Subjects {
     private static final long DISK_MIN = 8L << 20;
     private static final long DISK_MAX = 1L << 30;
+    private static final long LAYER_MAX = 1L << 40;
 
     /** Why a subject with {@link Subject#nodes} of its own takes no number of nodes. */
     public static final String FIXED_NODES =
@@ -60,9 +61,12 @@ public final class Subjects {
                         "--run starts your own nodes, so you cannot use it with --bin, --compose,"
                                 + " --system, --bug, --cluster or --tls");
                 require(
-                        choice.diskBytes() == null || (isLocal && choice.diskBytes() >= DISK_MIN),
-                        "with --run, --disk-size must be at least 8m, and you cannot use it with"
-                                + " --image");
+                        choice.diskBytes() == null
+                                || (isLocal
+                                        && choice.diskBytes() >= DISK_MIN
+                                        && choice.diskBytes() <= LAYER_MAX),
+                        "with --run, --disk-size must be between 8m and 1024g, and you cannot use"
+                                + " it with --image");
                 return new Command(choice, choice.run(), lab);
             }
             Subject composed =
