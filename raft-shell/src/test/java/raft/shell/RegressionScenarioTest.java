@@ -57,7 +57,7 @@ final class RegressionScenarioTest {
         assertThat(out.toString()).contains("could not be injected");
     }
 
-    /** The edited scenario stands for a simulation that misses the bug. */
+    /** The edited scenario stands for a simulation that misses the bug: one node never votes. */
     @Tag("nightly")
     @Test
     void unchangedProgramIsNeverValid() throws IOException {
@@ -68,6 +68,7 @@ final class RegressionScenarioTest {
                 scenario,
                 Files.readString(Path.of(small))
                         .replace(Simulation.name(), "0000abcd")
+                        .replace("\"nodeCount\" : 3", "\"nodeCount\" : 1")
                         .replaceFirst(
                                 "(?s)\"faults\" : \\[.*", "\"faults\" : [ ], \"script\" : [ ] }"));
         Files.setLastModifiedTime(program, FileTime.from(Instant.now().plusSeconds(60)));
