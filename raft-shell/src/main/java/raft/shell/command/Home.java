@@ -2,12 +2,12 @@ package raft.shell.command;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.Git;
 import raft.harness.os.UserHome;
 import raft.harness.run.PlantedBug;
 import raft.shell.live.Session;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -101,17 +101,9 @@ public final class Home {
             if (!Files.exists(folder().resolve(".git"))) {
                 return UNKNOWN;
             }
-            Process git =
-                    new ProcessBuilder("git", "describe", "--always", "--dirty=+", "--exclude=*")
-                            .directory(folder().toFile())
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            String line = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return git.waitFor() == 0 && !line.isBlank() ? line.strip() : UNKNOWN;
+            String line = Git.ask(folder(), "describe", "--always", "--dirty=+", "--exclude=*");
+            return line.isEmpty() ? UNKNOWN : line;
         } catch (IOException e) {
-            return UNKNOWN;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             return UNKNOWN;
         }
     }

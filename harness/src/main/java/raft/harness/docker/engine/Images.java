@@ -3,6 +3,7 @@ package raft.harness.docker.engine;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.files.FileTools;
+import raft.harness.os.User;
 import raft.harness.system.ImageSource;
 
 import java.io.IOException;
@@ -302,7 +303,7 @@ public final class Images {
     /** Whether {@code docker/bootstrap} can build the base images from this machine's packages. */
     private boolean canBootstrap() {
         return store.engine().runsProgramsOfThisMachine()
-                && "root".equals(System.getProperty("user.name"))
+                && User.ofProcess().isRoot()
                 && Files.isExecutable(Path.of("/usr/bin/apt-get"));
     }
 
