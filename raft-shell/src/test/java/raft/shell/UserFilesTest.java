@@ -146,6 +146,13 @@ http.server.HTTPServer(("localhost", 80), Store).serve_forever()
     }
 
     @Test
+    void nodeThatOnlyComplainsGetsAWarning() throws IOException {
+        Commands.Ended test = test("", "--run", "touch /raft-lab-test; python3 store.py");
+        assertThat(test.status()).as("%s", test).isIn(0, 2);
+        assertThat(test.out()).contains("WARNING: n1 met a limit of the lab", "--data");
+    }
+
+    @Test
     void noNodeStartsIfAMountStaysWritable() throws Exception {
         Path tools = Files.createDirectory(folder.resolve("tools"));
         FakeMac.program(tools.resolve("mount"), "echo not today; exit 1");

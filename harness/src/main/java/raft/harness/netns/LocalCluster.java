@@ -8,6 +8,7 @@ import raft.harness.system.SystemUnderTest;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A cluster of processes of this machine, each in namespaces of its own. */
 public final class LocalCluster extends HostCluster {
@@ -52,6 +53,14 @@ public final class LocalCluster extends HostCluster {
 
     @Override
     public List<String> hindrances() {
-        return hosts.hindrances(exits());
+        return hosts.hindrances().flatMap(node -> node.fatal(exits())).toList();
+    }
+
+    @Override
+    public List<String> warnings() {
+        return Stream.concat(
+                        super.warnings().stream(),
+                        hosts.hindrances().flatMap(node -> node.warning(exits())))
+                .toList();
     }
 }

@@ -49,7 +49,7 @@ final class LocalDisk implements NodeFiles, PowerSwitch, AutoCloseable {
 mount -n -t tmpfs -o mode=1777,$limit none /dev/shm &&
 mkdir -p $RAFT_SCRATCH/{originals,disk,tools} && mkdir -m 777 $RAFT_SCRATCH/launcher && originals=$RAFT_SCRATCH/originals &&
 mount -n --rbind / $originals && umount -n -l "$originals$(realpath /dev/shm)" &&
-cd / && : >$RAFT_SCRATCH/began && export TMPDIR=$RAFT_SCRATCH && printf %s "$RAFT_HOSTS" >$RAFT_SCRATCH/hosts &&
+: >$RAFT_SCRATCH/began && export TMPDIR=$RAFT_SCRATCH && printf %s "$RAFT_HOSTS" >$RAFT_SCRATCH/hosts &&
 cp "$originals$RAFT_SCRIPTS"/{damage,power} ${RAFT_TOOLS:+"$originals$RAFT_TOOLS"/*} $RAFT_SCRATCH/tools &&
 chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
 """;
@@ -60,7 +60,6 @@ chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
     private final Layout layout;
     private final Tool<PowerDisk> power;
     private final LayerMounts mounts;
-    private volatile boolean wasFull;
 
     /**
      * @param tools the folder with the fault tools
@@ -124,14 +123,14 @@ chmod -R a+rX $RAFT_SCRATCH/{tools,hosts} && chmod a+rx $RAFT_SCRATCH\
         return mounts.readOnly();
     }
 
-    /** Returns whether the node has reached its limit, now or at an earlier call. */
-    boolean wasFull() {
-        if (Stream.of(DISK, SHARED_MEMORY)
+    long limitBytes() {
+        return layout.limitBytes();
+    }
+
+    boolean isFull() {
+        return Stream.of(DISK, SHARED_MEMORY)
                 .map(folder -> outside(folder).toFile())
-                .anyMatch(disk -> disk.getUsableSpace() < FULL_BYTES && disk.getTotalSpace() > 0)) {
-            wasFull = true;
-        }
-        return wasFull;
+                .anyMatch(disk -> disk.getUsableSpace() < FULL_BYTES && disk.getTotalSpace() > 0);
     }
 
     @Override

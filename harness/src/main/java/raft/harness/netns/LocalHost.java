@@ -30,6 +30,7 @@ final class LocalHost implements NodeHost {
     private final LocalShell shell;
     private final LocalProcess process;
     private final LocalDisk disk;
+    private final Hindrances hindrances;
     private final Instruments instruments;
 
     /**
@@ -59,6 +60,7 @@ final class LocalHost implements NodeHost {
                                 .toList(),
                         variables);
         this.disk = new LocalDisk(shell, layout, tools, needs.power());
+        this.hindrances = new Hindrances(node.name(), disk, log);
         shell.check(
                 LocalHosts.settings()
                         + " && echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start && ip -batch -"
@@ -166,6 +168,16 @@ final class LocalHost implements NodeHost {
             }
         }
         return ports;
+    }
+
+    /** See {@link raft.harness.host.Hosts#whatItSaid}. */
+    String lastWords() {
+        String hindrance = hindrances.inLog();
+        return process.lastWords() + (hindrance.isEmpty() ? "" : "; " + hindrance);
+    }
+
+    Hindrances hindrances() {
+        return hindrances;
     }
 
     LocalDisk disk() {

@@ -1,6 +1,5 @@
 package raft.harness.netns;
 
-import raft.harness.cluster.Exit;
 import raft.harness.faults.Needs;
 import raft.harness.host.Forwarding;
 import raft.harness.host.Hosts;
@@ -13,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -183,32 +181,15 @@ public final class LocalHosts implements Hosts {
         workers.execute(this::watchDisks);
     }
 
-    /** A disk may be full for only a moment. */
     private void watchDisks() {
         while (!Thread.currentThread().isInterrupted()) {
-            all.forEach(host -> host.disk().wasFull());
+            hindrances().forEach(Hindrances::lookAtDisk);
             LockSupport.parkNanos(WATCH_NANOS);
         }
     }
 
-    /** See {@link raft.harness.cluster.Cluster#hindrances}. */
-    List<String> hindrances(List<Exit> exits) {
-        return all.stream().flatMap(host -> hindrance(host, exits).stream()).toList();
-    }
-
-    private Optional<String> hindrance(LocalHost host, List<Exit> exits) {
-        Stream<String> reasons =
-                host.disk().wasFull()
-                        ? Stream.of(Hindrances.full(layout.limitBytes()))
-                        : exits.stream()
-                                .filter(exit -> exit.node().equals(host.node()) && !exit.provoked())
-                                .map(
-                                        exit ->
-                                                host.process()
-                                                        .hindrance(exit.logFrom(), exit.logTo()));
-        return reasons.filter(reason -> !reason.isEmpty())
-                .findFirst()
-                .map(reason -> host.node() + " met a limit of the lab, because " + reason);
+    Stream<Hindrances> hindrances() {
+        return all.stream().map(LocalHost::hindrances);
     }
 
     /** Starts the nodes' processes. */
@@ -245,7 +226,7 @@ public final class LocalHosts implements Hosts {
     public String whatItSaid(String node) {
         return all.stream()
                 .filter(host -> host.node().equals(node))
-                .map(host -> host.process().lastWords())
+                .map(LocalHost::lastWords)
                 .collect(Collectors.joining());
     }
 

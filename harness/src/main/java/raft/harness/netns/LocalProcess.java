@@ -47,7 +47,7 @@ exit $status\
     private final LocalNode node;
     private final List<String> command = new ArrayList<>();
     private final Path log;
-    private final Layout layout;
+    private final NodeUser user;
 
     // Guarded by this.
     private @Nullable Process process;
@@ -63,7 +63,7 @@ exit $status\
             throws IOException {
         this.node = node;
         this.log = log;
-        this.layout = layout;
+        this.user = layout.user();
         Files.createDirectories(log.getParent());
         command.addAll(entry);
         command.addAll(
@@ -79,7 +79,7 @@ exit $status\
                         FIRST,
                         node.name(),
                         layout.work().toString()));
-        command.addAll(layout.user().forNodes());
+        command.addAll(user.forNodes());
         command.addAll(launcher);
         command.addAll(List.of("bash", "--norc", "-c", node.command()));
     }
@@ -92,7 +92,7 @@ exit $status\
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         // Otherwise a kill loses the last lines of a Python program.
         builder.environment().putIfAbsent("PYTHONUNBUFFERED", "1");
-        builder.environment().putAll(layout.user().variables());
+        builder.environment().putAll(user.variables());
         builder.environment().putAll(node.environment());
         try {
             process = builder.start();
@@ -242,16 +242,10 @@ exit $status\
         } catch (IOException e) {
             last = "";
         }
-        String hindrance = hindrance(0, outputBytes(true));
+
         return (last.isEmpty() ? "; it printed nothing" : "; its last log line: " + last)
                 + " (log: "
                 + log
-                + ")"
-                + (hindrance.isEmpty() ? "" : "; " + hindrance);
-    }
-
-    /** See {@link Hindrances#inLog}. */
-    String hindrance(long logFrom, long logTo) {
-        return Hindrances.inLog(log, logFrom, logTo, layout.limitBytes());
+                + ")";
     }
 }
