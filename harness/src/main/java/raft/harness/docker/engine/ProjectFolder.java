@@ -49,7 +49,11 @@ public final class ProjectFolder {
     private static Path codeFolder() {
         CodeSource source = ProjectFolder.class.getProtectionDomain().getCodeSource();
         try {
-            return source == null ? Path.of("") : Path.of(source.getLocation().toURI());
+            // A class has no location if it comes from a start-up cache that was made at another
+            // path.
+            return source == null || source.getLocation() == null
+                    ? Path.of("")
+                    : Path.of(source.getLocation().toURI());
         } catch (URISyntaxException e) {
             return Path.of("");
         }
