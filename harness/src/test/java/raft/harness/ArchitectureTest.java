@@ -44,11 +44,13 @@ final class ArchitectureTest {
                 "docker.engine | checker.history faults cluster system protocol base client host"
                         + " launcher",
                 "docker | faults cluster system protocol base client docker.engine host",
+                "plan | checker.history faults workload judge",
+                "coverage | judge",
                 "run | base checker checker.history checker.model faults workload cluster judge"
-                        + " report",
+                        + " plan report",
                 "follow | checker.history cluster system host run report",
                 "subject | faults workload host netns cluster system protocol judge run follow"
-                        + " compose program docker docker.engine sim sim.program",
+                        + " compose program docker docker.engine plan sim sim.program",
                 "report | checker.history checker.model checker.txn checker judge faults",
                 "serve | report",
                 "nightly | report judge shards",

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryReader;
-import raft.harness.sim.Scenario;
-import raft.harness.sim.ScenarioFile;
+import raft.harness.plan.Scenario;
+import raft.harness.search.ScenarioFile;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.sim.Simulation;
+import raft.harness.plan.Simulation;
 import raft.shell.live.Session;
 
 import tools.jackson.databind.JsonNode;

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.faults.FaultPlan;
-import raft.harness.sim.Scenario;
-import raft.harness.sim.ScenarioFile;
-import raft.harness.sim.Showed;
-import raft.harness.sim.SimOptions;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
+import raft.harness.search.ScenarioFile;
+import raft.harness.search.Showed;
 import raft.shell.live.Session;
 import raft.shell.repl.Engine;
 

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import raft.harness.sim.ScenarioFile;
-import raft.harness.sim.Showed;
+import raft.harness.search.ScenarioFile;
+import raft.harness.search.Showed;
 import raft.harness.sim.SimRun;
 import raft.harness.sim.program.ProgramRuns;
 import raft.shell.live.Session;

@@ -30,12 +30,14 @@ import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
 import raft.harness.judge.RunRecord;
+import raft.harness.plan.PlanFile;
+import raft.harness.plan.Policy;
+import raft.harness.plan.Policy.Trait;
 import raft.harness.report.Counterexample;
 import raft.harness.report.RawAnswers;
 import raft.harness.report.ReportPage;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
-import raft.harness.run.Policy.Trait;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 

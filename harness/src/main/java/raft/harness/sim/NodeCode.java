@@ -2,6 +2,7 @@ package raft.harness.sim;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.plan.SimOptions;
 import raft.harness.program.ProgramFiles;
 import raft.harness.run.PlantedBug;
 
@@ -47,7 +48,7 @@ public final class NodeCode {
     private final @Nullable ProgramFiles program;
 
     /** The planted bug and the node's sources, so that another JVM can build the same variant. */
-    record Plant(PlantedBug bug, Path sourceRoot, BooleanSupplier isLoaded) {}
+    public record Plant(PlantedBug bug, Path sourceRoot, BooleanSupplier isLoaded) {}
 
     private NodeCode(Function<SimOptions, SimulatedCluster> starter, @Nullable Plant plant) {
         this(starter, plant, null);
@@ -89,7 +90,7 @@ public final class NodeCode {
     }
 
     /** Returns whether another JVM can run the same node. */
-    boolean runsElsewhere() {
+    public boolean runsElsewhere() {
         return program == null;
     }
 
@@ -99,7 +100,7 @@ public final class NodeCode {
     }
 
     /** Returns the planted bug; null if there is none. */
-    @Nullable Plant plant() {
+    public @Nullable Plant plant() {
         return plant;
     }
 
@@ -112,7 +113,7 @@ public final class NodeCode {
      * Returns whether the simulator has loaded the class with the planted bug; true if there is no
      * bug. Call this after the first run, because classes are loaded when they are used.
      */
-    boolean isSimulated() {
+    public boolean isSimulated() {
         return plant == null || plant.isLoaded.getAsBoolean();
     }
 

@@ -9,11 +9,13 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.TxnStep;
 import raft.checker.model.Models;
+import raft.harness.coverage.Coverage;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.RunRecord;
+import raft.harness.plan.Scenario;
 import raft.harness.run.Interpreter;
 import raft.harness.workload.Workload;
 

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Transition;
+import raft.harness.coverage.Coverage;
 import raft.harness.judge.SelfChecking;
 
 /** A cluster in virtual time, with functions that only a simulation can offer. Not thread-safe. */

@@ -1,10 +1,10 @@
 /**
- * Starts, repeats, judges and minimises simulated runs.
+ * Runs one scenario in virtual time.
  *
  * <p>A run loads the node's classes through {@link raft.harness.sim.NodeCode}, either unchanged or
  * with a planted bug. So this package must not call those classes directly. The package {@code
  * world} may call them, because {@code NodeCode} loads that package too. Start reading at {@link
- * raft.harness.sim.Scenario}, then {@link raft.harness.sim.SimRun}.
+ * raft.harness.sim.SimRun}.
  */
 @NullMarked
 package raft.harness.sim;

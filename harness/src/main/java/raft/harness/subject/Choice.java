@@ -6,8 +6,8 @@ import raft.harness.docker.engine.DockerOptions;
 import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
 import raft.harness.host.Equipment;
+import raft.harness.plan.NodeChoice;
 import raft.harness.program.Program;
-import raft.harness.sim.NodeChoice;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -11,9 +11,9 @@ import raft.harness.netns.LocalCluster;
 import raft.harness.netns.LocalHosts;
 import raft.harness.netns.LocalNode;
 import raft.harness.netns.Workplace;
+import raft.harness.plan.Policy;
 import raft.harness.program.ClientSystem;
 import raft.harness.program.UserClient;
-import raft.harness.run.Policy;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import raft.harness.compose.ComposedSystem;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.files.ShellWords;
 import raft.harness.follow.FollowedCluster;
+import raft.harness.plan.Policy;
 import raft.harness.program.UserClient;
-import raft.harness.run.Policy;
 
 import java.io.IOException;
 import java.nio.file.Path;

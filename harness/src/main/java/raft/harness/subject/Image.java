@@ -3,8 +3,8 @@ package raft.harness.subject;
 import raft.harness.cluster.Cluster;
 import raft.harness.docker.GuestCluster;
 import raft.harness.docker.engine.RunningCluster;
+import raft.harness.plan.Policy;
 import raft.harness.protocol.ProtocolSystem;
-import raft.harness.run.Policy;
 
 import java.io.IOException;
 import java.nio.file.Path;

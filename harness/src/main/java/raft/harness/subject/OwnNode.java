@@ -4,9 +4,9 @@ import raft.harness.cluster.Cluster;
 import raft.harness.docker.GuestCluster;
 import raft.harness.docker.engine.RunAuthority;
 import raft.harness.docker.engine.RunningCluster;
+import raft.harness.plan.Policy;
 import raft.harness.protocol.ProtocolSystem;
 import raft.harness.run.PlantedBug;
-import raft.harness.run.Policy;
 
 import java.io.IOException;
 import java.nio.file.Path;

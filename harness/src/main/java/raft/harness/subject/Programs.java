@@ -2,13 +2,13 @@ package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
 import raft.harness.faults.FaultKind.Family;
+import raft.harness.plan.Chapter;
+import raft.harness.plan.Policy;
+import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
 import raft.harness.program.Contact;
 import raft.harness.program.Program;
-import raft.harness.run.Policy;
 import raft.harness.sim.NodeCode;
-import raft.harness.sim.SimOptions;
-import raft.harness.sim.program.Chapter;
 import raft.harness.sim.program.ProgramClusters;
 import raft.harness.sim.program.ProgramRuns;
 import raft.harness.sim.program.ProgramSettings;

@@ -1,7 +1,7 @@
 package raft.harness.subject;
 
 import raft.harness.faults.Needs;
-import raft.harness.sim.SimOptions;
+import raft.harness.plan.SimOptions;
 
 import java.nio.file.Path;
 import java.util.List;

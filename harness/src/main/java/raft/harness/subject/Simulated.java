@@ -3,8 +3,8 @@ package raft.harness.subject;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.plan.Policy;
 import raft.harness.run.PlantedBug;
-import raft.harness.run.Policy;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.NodeLogFiles;
 import raft.harness.sim.SimulatedCluster;

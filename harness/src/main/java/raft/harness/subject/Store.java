@@ -5,7 +5,7 @@ import raft.harness.cluster.Offer;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.follow.FollowedCluster;
-import raft.harness.run.Policy;
+import raft.harness.plan.Policy;
 import raft.harness.system.SystemUnderTest;
 
 import java.io.IOException;

@@ -4,7 +4,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.follow.FollowedCluster;
-import raft.harness.run.Policy;
+import raft.harness.plan.Policy;
 import raft.harness.sim.NodeCode;
 
 import java.io.IOException;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.plan.SimOptions;
 import raft.harness.sim.MessageLog;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.NodeLogFiles;
-import raft.harness.sim.SimOptions;
 import raft.harness.sim.SimulatedCluster;
 
 import java.io.IOException;

@@ -18,6 +18,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
+import raft.harness.plan.Policy;
 import raft.harness.report.Results;
 import raft.harness.report.Summary;
 import raft.harness.workload.Workloads;

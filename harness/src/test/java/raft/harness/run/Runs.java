@@ -3,6 +3,7 @@ package raft.harness.run;
 import raft.checker.Budget;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
+import raft.harness.plan.Policy;
 import raft.harness.report.Results;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;

@@ -26,6 +26,7 @@ import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Recipe;
 import raft.harness.faults.Trigger;
 import raft.harness.files.FileFormat;
+import raft.harness.plan.PlanFile;
 import raft.harness.report.Results;
 
 import java.io.IOException;

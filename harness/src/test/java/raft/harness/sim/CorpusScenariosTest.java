@@ -6,7 +6,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 import raft.harness.judge.Rules;
+import raft.harness.plan.Scenario;
 import raft.harness.run.PlantedBug;
+import raft.harness.search.ScenarioFile;
 
 import java.io.IOException;
 import java.nio.file.Files;

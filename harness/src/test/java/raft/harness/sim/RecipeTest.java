@@ -12,6 +12,8 @@ import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Recipe;
 import raft.harness.faults.Trigger;
 import raft.harness.judge.RunRecord.FaultRecord;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -10,9 +10,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
+import raft.harness.coverage.Sometimes;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
+import raft.harness.plan.SimulatedFaults;
 
 import java.io.IOException;
 import java.nio.file.Files;

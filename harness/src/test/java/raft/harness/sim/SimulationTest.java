@@ -11,7 +11,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Scenario;
 import raft.harness.run.PlantedBug;
+import raft.harness.search.Minimiser;
+import raft.harness.search.ScenarioFile;
+import raft.harness.search.SelfCheck;
+import raft.harness.search.Showed;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -17,6 +17,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.judge.RunRecord;
+import raft.harness.plan.SimOptions;
 import raft.harness.run.Interpreter;
 import raft.harness.run.PlantedBug;
 import raft.harness.workload.Workload;

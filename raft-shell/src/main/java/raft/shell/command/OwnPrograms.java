@@ -3,10 +3,10 @@ package raft.shell.command;
 import raft.harness.docker.engine.ProjectFolder;
 import raft.harness.files.Git;
 import raft.harness.files.ShellWords;
+import raft.harness.plan.NodeChoice;
 import raft.harness.program.Program;
 import raft.harness.report.RunFiles;
 import raft.harness.run.PlantedBug;
-import raft.harness.sim.NodeChoice;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package raft.shell.command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-import raft.harness.sim.Seed;
+import raft.harness.plan.Seed;
 
 /** Reads a seed, with or without the version of the simulation. */
 public final class SeedOption implements ITypeConverter<Seed> {

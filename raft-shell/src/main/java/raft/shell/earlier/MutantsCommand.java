@@ -3,9 +3,9 @@ package raft.shell.earlier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+import raft.harness.plan.Scenario;
 import raft.harness.run.PlantedBug;
 import raft.harness.sim.NodeCode;
-import raft.harness.sim.Scenario;
 import raft.harness.sim.SimRun;
 import raft.harness.subject.Simulated;
 import raft.shell.command.Home;

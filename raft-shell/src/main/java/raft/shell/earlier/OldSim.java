@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import raft.harness.judge.Rules;
-import raft.harness.sim.Score;
+import raft.harness.search.Score;
 import raft.shell.command.SecondsOption;
 import raft.shell.test.SimCommand;
 import raft.shell.test.SimRunCommand;

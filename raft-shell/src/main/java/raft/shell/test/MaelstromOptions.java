@@ -10,7 +10,7 @@ import picocli.CommandLine.TypeConversionException;
 import raft.checker.model.Isolation;
 import raft.harness.files.ShellWords;
 import raft.harness.files.UserText;
-import raft.harness.sim.SimOptions;
+import raft.harness.plan.SimOptions;
 import raft.harness.workload.Workloads;
 import raft.shell.command.DurationOption;
 import raft.shell.live.UsageException;

@@ -16,7 +16,7 @@ import raft.harness.faults.FaultKind.Family;
 import raft.harness.files.ShellWords;
 import raft.harness.nightly.Cell;
 import raft.harness.nightly.NightOptions;
-import raft.harness.run.Policy;
+import raft.harness.plan.Policy;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;

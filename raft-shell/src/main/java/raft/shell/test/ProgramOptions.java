@@ -4,10 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
+import raft.harness.plan.NodeChoice;
+import raft.harness.plan.Scenario;
 import raft.harness.report.RunFiles;
-import raft.harness.sim.CampaignFolder;
-import raft.harness.sim.NodeChoice;
-import raft.harness.sim.Scenario;
+import raft.harness.search.CampaignFolder;
 import raft.harness.sim.program.ProgramRuns;
 import raft.harness.subject.Programs;
 import raft.shell.command.Consent;

@@ -1,11 +1,11 @@
 package raft.shell.test;
 
 import raft.harness.files.ShellWords;
+import raft.harness.plan.Seed;
 import raft.harness.report.ShortPath;
+import raft.harness.search.Original;
+import raft.harness.search.Reproduction;
 import raft.harness.sim.NodeCode;
-import raft.harness.sim.Original;
-import raft.harness.sim.Reproduction;
-import raft.harness.sim.Seed;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;

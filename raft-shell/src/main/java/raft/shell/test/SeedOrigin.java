@@ -2,9 +2,9 @@ package raft.shell.test;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.plan.Seed;
 import raft.harness.report.RunFiles;
-import raft.harness.sim.ScenarioFile;
-import raft.harness.sim.Seed;
+import raft.harness.search.ScenarioFile;
 
 import tools.jackson.databind.JsonNode;
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.files.Git;
 import raft.harness.os.User;
-import raft.harness.sim.NodeChoice;
+import raft.harness.plan.NodeChoice;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,10 +7,11 @@ import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
+import raft.harness.plan.Chapter;
+import raft.harness.plan.Scenario;
 import raft.harness.program.Abilities;
 import raft.harness.program.ProcessGuard;
 import raft.harness.program.Program;
-import raft.harness.sim.Scenario;
 import raft.harness.sim.SimRun;
 
 import java.io.IOException;

@@ -3,8 +3,8 @@ package raft.harness.sim.program;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Link;
+import raft.harness.plan.Keyed;
 import raft.harness.program.JsonOperations;
-import raft.harness.sim.Keyed;
 
 import java.util.ArrayList;
 import java.util.HashMap;

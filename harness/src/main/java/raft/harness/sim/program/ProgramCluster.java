@@ -19,6 +19,8 @@ import raft.harness.judge.Judgment;
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.Rules;
 import raft.harness.judge.SelfChecking;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Keyed.Purpose;
 import raft.harness.program.Contact;
 import raft.harness.program.Init;
 import raft.harness.program.JsonOperations;
@@ -27,8 +29,6 @@ import raft.harness.program.NodeProcess;
 import raft.harness.program.ProcessGuard;
 import raft.harness.program.ProcessStates;
 import raft.harness.program.Services;
-import raft.harness.sim.Keyed;
-import raft.harness.sim.Keyed.Purpose;
 import raft.harness.sim.MessageLog;
 
 import tools.jackson.databind.node.ObjectNode;

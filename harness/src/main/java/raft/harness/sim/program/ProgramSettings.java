@@ -2,9 +2,10 @@ package raft.harness.sim.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.plan.Chapter;
+import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
 import raft.harness.program.Program;
-import raft.harness.sim.SimOptions;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -4,12 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.LogWindow;
+import raft.harness.coverage.Coverage;
 import raft.harness.judge.Hard;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Keyed.Purpose;
 import raft.harness.program.Init;
 import raft.harness.program.Message;
-import raft.harness.sim.Coverage;
-import raft.harness.sim.Keyed;
-import raft.harness.sim.Keyed.Purpose;
 import raft.harness.sim.Steppable;
 
 import tools.jackson.databind.JsonNode;

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.Rules;
+import raft.harness.plan.Chapter;
 import raft.harness.program.JsonOperations;
 import raft.harness.program.Message;
 

@@ -16,10 +16,10 @@ import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.RunRecord;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
+import raft.harness.plan.Simulation;
 import raft.harness.sim.NodeCode;
-import raft.harness.sim.Scenario;
-import raft.harness.sim.SimOptions;
-import raft.harness.sim.Simulation;
 import raft.harness.sim.travel.Decision.Act;
 
 import java.time.Duration;

@@ -10,8 +10,8 @@ import raft.harness.cluster.Invocation;
 import raft.harness.faults.FaultAction;
 import raft.harness.files.FileFormat;
 import raft.harness.files.UserJson;
-import raft.harness.sim.ScenarioFile;
-import raft.harness.sim.SimOptions;
+import raft.harness.plan.SimOptions;
+import raft.harness.search.ScenarioFile;
 import raft.harness.sim.travel.Decision.Act;
 
 import tools.jackson.core.JacksonException;

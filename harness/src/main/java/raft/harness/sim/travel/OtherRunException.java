@@ -1,6 +1,6 @@
 package raft.harness.sim.travel;
 
-import raft.harness.sim.Divergence;
+import raft.harness.search.Divergence;
 
 /** A replay has left the run that it should repeat. The message is one sentence for the user. */
 public final class OtherRunException extends IllegalStateException {

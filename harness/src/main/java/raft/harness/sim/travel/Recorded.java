@@ -4,12 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
+import raft.harness.coverage.Coverage;
 import raft.harness.faults.ActiveFault;
 import raft.harness.judge.Judgment;
-import raft.harness.sim.Coverage;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
 import raft.harness.sim.NodeCode;
-import raft.harness.sim.Scenario;
-import raft.harness.sim.SimOptions;
 import raft.harness.sim.SimRun;
 import raft.harness.sim.SimulatedCluster;
 import raft.harness.sim.travel.Decision.Act;

@@ -7,8 +7,8 @@ import raft.checker.history.Value;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.plan.Simulation;
 import raft.harness.sim.NodeCode;
-import raft.harness.sim.Simulation;
 import raft.harness.sim.travel.Decision.Act;
 
 import java.util.ArrayList;

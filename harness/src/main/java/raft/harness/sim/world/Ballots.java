@@ -10,9 +10,9 @@ import raft.core.LogWrite;
 import raft.core.Message;
 import raft.core.NodeId;
 import raft.core.Raft;
+import raft.harness.coverage.Sometimes;
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.Rules;
-import raft.harness.sim.Sometimes;
 
 import java.util.List;
 import java.util.Objects;

@@ -2,11 +2,11 @@ package raft.harness.sim.world;
 
 import raft.core.Effect.RoleName;
 import raft.core.Message;
-import raft.harness.sim.Coverage;
-import raft.harness.sim.Coverage.DiskState;
-import raft.harness.sim.Coverage.Logs;
-import raft.harness.sim.Coverage.Term;
-import raft.harness.sim.Sometimes;
+import raft.harness.coverage.Coverage;
+import raft.harness.coverage.Coverage.DiskState;
+import raft.harness.coverage.Coverage.Logs;
+import raft.harness.coverage.Coverage.Term;
+import raft.harness.coverage.Sometimes;
 
 import java.util.List;
 import java.util.stream.Stream;

@@ -3,7 +3,7 @@ package raft.harness.sim.world;
 import org.jspecify.annotations.Nullable;
 
 import raft.core.Message;
-import raft.harness.sim.Keyed;
+import raft.harness.plan.Keyed;
 import raft.peer.Frame;
 import raft.peer.FrameBuffer;
 import raft.peer.PeerCodec;

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import raft.core.LogEnd;
 import raft.core.NodeId;
 import raft.core.Recovered;
+import raft.harness.coverage.Sometimes;
 import raft.harness.faults.DamagedLogs;
 import raft.harness.judge.Rules;
-import raft.harness.sim.Sometimes;
 import raft.storage.CorruptLogException;
 import raft.storage.Wal;
 

@@ -1,6 +1,6 @@
 package raft.harness.sim.world;
 
-import raft.harness.sim.Keyed;
+import raft.harness.plan.Keyed;
 
 import java.util.Arrays;
 import java.util.List;

@@ -10,9 +10,9 @@ import raft.core.NodeId;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.judge.Rules;
-import raft.harness.sim.Keyed;
-import raft.harness.sim.Keyed.Purpose;
-import raft.harness.sim.SimOptions;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Keyed.Purpose;
+import raft.harness.plan.SimOptions;
 
 import java.util.ArrayList;
 import java.util.Collections;

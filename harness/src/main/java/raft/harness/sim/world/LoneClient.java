@@ -13,8 +13,8 @@ import raft.client.Result;
 import raft.core.Effect.RoleName;
 import raft.core.Entry;
 import raft.harness.judge.Rules;
-import raft.harness.sim.Keyed;
-import raft.harness.sim.Keyed.Purpose;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Keyed.Purpose;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

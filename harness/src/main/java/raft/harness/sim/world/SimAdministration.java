@@ -7,11 +7,11 @@ import raft.core.Configuration;
 import raft.core.Effect.RoleName;
 import raft.core.NodeId;
 import raft.harness.cluster.Completion;
+import raft.harness.coverage.Sometimes;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.protocol.Administration;
-import raft.harness.sim.Sometimes;
 
 import java.util.ArrayList;
 import java.util.List;

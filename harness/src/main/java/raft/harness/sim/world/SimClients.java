@@ -12,13 +12,13 @@ import raft.client.Result;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
+import raft.harness.coverage.Sometimes;
 import raft.harness.judge.Rules;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Keyed.Purpose;
 import raft.harness.protocol.ClientSession;
 import raft.harness.protocol.Conversation;
 import raft.harness.protocol.Translation;
-import raft.harness.sim.Keyed;
-import raft.harness.sim.Keyed.Purpose;
-import raft.harness.sim.Sometimes;
 import raft.harness.workload.Retry;
 
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package raft.harness.sim.world;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.sim.Keyed;
+import raft.harness.plan.Keyed;
 import raft.storage.Disk;
 import raft.storage.DiskFullException;
 import raft.storage.WalFormat;

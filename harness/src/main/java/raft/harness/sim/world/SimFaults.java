@@ -11,9 +11,9 @@ import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Link;
 import raft.harness.judge.Rules;
-import raft.harness.sim.Keyed;
-import raft.harness.sim.Keyed.Purpose;
-import raft.harness.sim.SimulatedFaults;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Keyed.Purpose;
+import raft.harness.plan.SimulatedFaults;
 
 import java.util.ArrayList;
 import java.util.List;

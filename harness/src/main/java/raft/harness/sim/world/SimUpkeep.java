@@ -9,9 +9,9 @@ import raft.client.Request;
 import raft.core.Configuration;
 import raft.core.Effect.RoleName;
 import raft.core.NodeId;
-import raft.harness.sim.Keyed;
-import raft.harness.sim.Keyed.Purpose;
-import raft.harness.sim.Sometimes;
+import raft.harness.coverage.Sometimes;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Keyed.Purpose;
 
 import java.util.Arrays;
 import java.util.List;

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.core.Recovered;
 import raft.harness.judge.Rules;
-import raft.harness.sim.Keyed;
-import raft.harness.sim.Keyed.Purpose;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Keyed.Purpose;
 import raft.storage.CorruptLogException;
 import raft.storage.Wal;
 

@@ -12,11 +12,11 @@ import raft.core.NodeId;
 import raft.core.Raft;
 import raft.core.Recovered;
 import raft.core.Snapshot;
+import raft.harness.coverage.Sometimes;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
-import raft.harness.sim.Sometimes;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import raft.harness.plan.Chapter;
 import raft.harness.program.Abilities;
 
 import java.io.IOException;

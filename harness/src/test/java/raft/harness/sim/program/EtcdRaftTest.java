@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.plan.Scenario;
 import raft.harness.program.Abilities;
 import raft.harness.program.Program;
-import raft.harness.sim.Scenario;
 import raft.harness.sim.SimRun;
 
 import java.io.IOException;

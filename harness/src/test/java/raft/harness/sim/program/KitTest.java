@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.plan.Chapter;
 import raft.harness.program.Abilities;
 import raft.harness.program.Program;
 

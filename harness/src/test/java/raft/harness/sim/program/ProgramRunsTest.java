@@ -9,11 +9,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
-import raft.harness.sim.Scenario;
-import raft.harness.sim.ScenarioFile;
-import raft.harness.sim.Showed;
-import raft.harness.sim.SimOptions;
+import raft.harness.search.ScenarioFile;
+import raft.harness.search.Showed;
 import raft.harness.sim.SimRun;
 import raft.harness.sim.Steppable;
 import raft.harness.sim.travel.OtherRunException;

@@ -15,7 +15,7 @@ import raft.core.LogWrite;
 import raft.core.Message;
 import raft.core.NodeId;
 import raft.core.Raft;
-import raft.harness.sim.SimOptions;
+import raft.harness.plan.SimOptions;
 
 import java.util.List;
 import java.util.Objects;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-import raft.harness.sim.Keyed;
+import raft.harness.plan.Keyed;
 import raft.storage.Disk.DiskFile;
 
 import java.io.IOException;

@@ -7,11 +7,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import raft.harness.files.FileTools;
+import raft.harness.plan.Scenario;
 import raft.harness.program.Contact;
 import raft.harness.program.Program;
+import raft.harness.search.Campaign;
 import raft.harness.shards.Shard;
-import raft.harness.sim.Campaign;
-import raft.harness.sim.Scenario;
 import raft.harness.sim.program.ProgramRuns;
 import raft.shell.command.Home;
 

@@ -2,9 +2,9 @@ package raft.shell.bench;
 
 import raft.harness.faults.Needs;
 import raft.harness.files.FileTools;
+import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
 import raft.harness.program.Program;
-import raft.harness.sim.SimOptions;
 import raft.harness.sim.program.ProgramSettings;
 import raft.harness.sim.program.RealTimeCluster;
 import raft.harness.sim.program.StepCluster;

@@ -1,13 +1,13 @@
 package raft.shell.bench;
 
 import raft.harness.faults.FaultPlan;
+import raft.harness.plan.Chapter;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
 import raft.harness.program.Contact;
 import raft.harness.program.Program;
-import raft.harness.sim.Scenario;
-import raft.harness.sim.SimOptions;
 import raft.harness.sim.SimRun;
-import raft.harness.sim.program.Chapter;
 import raft.harness.sim.program.ProgramRuns;
 import raft.shell.command.Home;
 

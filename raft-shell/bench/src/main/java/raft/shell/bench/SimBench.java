@@ -6,13 +6,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import raft.harness.faults.FaultPlan;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
+import raft.harness.plan.SimulatedFaults;
+import raft.harness.search.Campaign;
 import raft.harness.shards.Shard;
-import raft.harness.sim.Campaign;
 import raft.harness.sim.NodeCode;
-import raft.harness.sim.Scenario;
-import raft.harness.sim.SimOptions;
 import raft.harness.sim.SimRun;
-import raft.harness.sim.SimulatedFaults;
 
 import tools.jackson.databind.json.JsonMapper;
 

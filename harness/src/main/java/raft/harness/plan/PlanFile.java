@@ -1,0 +1,107 @@
+package raft.harness.plan;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.PlannedFault;
+import raft.harness.files.FileFormat;
+import raft.harness.files.UserJson;
+import raft.harness.judge.RunRecord;
+
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads and writes plan.json, a fault plan that users can read, edit and share. */
+public final class PlanFile {
+    private static final ObjectMapper JSON =
+            JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).build();
+
+    private PlanFile() {}
+
+    /** Older versions lack some fields, which get default values. */
+    private static final int SCHEMA = FileFormat.PLAN.version();
+
+    record Document(int schema, List<PlannedFault.Line> faults) {}
+
+    /**
+     * Returns the content of plan.json. If the record of a run is given, the content also says
+     * which action each fault took in that run.
+     */
+    public static Document document(FaultPlan plan, @Nullable RunRecord record) {
+        Map<Long, FaultAction> resolved = new HashMap<>();
+        if (record != null) {
+            record.faults()
+                    .forEach(seen -> resolved.put(seen.planned.id(), seen.resolved.action()));
+        }
+        return new Document(
+                SCHEMA,
+                plan.faults().stream()
+                        .map(fault -> PlannedFault.Line.of(fault, resolved.get(fault.id())))
+                        .toList());
+    }
+
+    /**
+     * Reads a plan for a cluster of {@code nodes}. The node list of a fault ({@code order}) may
+     * also name the spare node, which the cluster starts only if a fault needs it ({@link
+     * FaultPlan#spareBeside}).
+     *
+     * @throws IOException with one sentence that names the file and the problem
+     */
+    public static FaultPlan read(Path file, List<String> nodes) throws IOException {
+        UserJson json = UserJson.read(file, "a fault plan");
+        FileFormat.PLAN.known(json.tree(), file);
+        json.requireKnownFields(json.tree(), Document.class, "the plan");
+        int number = 0;
+        for (JsonNode fault : json.tree().path("faults")) {
+            json.requireKnownFields(fault, PlannedFault.Line.class, "fault " + ++number);
+            if (!fault.path("kind").isString()) {
+                throw new IOException(
+                        file
+                                + ": fault "
+                                + number
+                                + " needs a \"kind\"; './raft help faults' lists them");
+            }
+        }
+        Document document = json.as(Document.class, JSON);
+        if (document.schema < 1 || document.faults == null) {
+            throw new IOException(
+                    file
+                            + " is not a fault plan of schema 1 to "
+                            + SCHEMA
+                            + "; the plan.json of any run shows the format");
+        }
+        List<PlannedFault> faults = new ArrayList<>();
+        for (PlannedFault.Line line : document.faults) {
+            try {
+                PlannedFault fault = line.fault(nodes);
+                List<String> members = new ArrayList<>(fault.order());
+                members.remove(FaultPlan.spareBeside(nodes));
+                if (!members.containsAll(nodes) || members.size() != nodes.size()) {
+                    throw new IllegalArgumentException(
+                            "its field 'order' is "
+                                    + fault.order()
+                                    + ", but the cluster's nodes are "
+                                    + nodes);
+                }
+                faults.add(fault);
+            } catch (IllegalArgumentException | NullPointerException e) {
+                throw new IOException(file + ", fault " + line.id() + ": " + e.getMessage(), e);
+            }
+        }
+        try {
+            return new FaultPlan(faults);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
+    }
+}

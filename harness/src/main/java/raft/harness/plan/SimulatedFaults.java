@@ -1,0 +1,46 @@
+package raft.harness.plan;
+
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultChoice;
+import raft.harness.faults.FaultKind;
+
+import java.util.Map;
+
+/** Defines which faults the simulation supports. */
+public final class SimulatedFaults {
+    /** The default faults of a test, without the kinds that are not simulated. */
+    public static final FaultChoice USUAL = FaultChoice.USUAL.within(impossible().keySet());
+
+    /** Every kind of fault that the simulation supports. */
+    public static final FaultChoice ALL = FaultChoice.parse("all").within(impossible().keySet());
+
+    private SimulatedFaults() {}
+
+    /** Returns why the simulation cannot inject this fault, or "" if it can. */
+    public static String reason(FaultAction action) {
+        return switch (action) {
+            case FaultAction.Cut ignored -> "";
+            case FaultAction.Flap ignored -> "";
+            case FaultAction.PacketHold ignored -> FaultAction.PacketHold.ONLY_PROGRAMS;
+            case FaultAction.Packets ignored -> "";
+            case FaultAction.Kill ignored -> "";
+            case FaultAction.Stop ignored -> "";
+            case FaultAction.Pause ignored -> "";
+            case FaultAction.RollingRestart ignored -> "";
+            case FaultAction.Clock ignored -> "";
+            case FaultAction.CutFile _, FaultAction.OldFile _ -> FaultAction.ONLY_OTHER_STORES;
+            case FaultAction.Disk ignored -> "";
+            case FaultAction.CpuQuota ignored ->
+                    "simulated nodes have no CPU to limit; use a pause or a slow disk instead";
+            case FaultAction.MemoryLimit ignored ->
+                    "simulated nodes share the memory of one process";
+            case FaultAction.Membership ignored -> "";
+            case FaultAction.RaftCommand ignored -> "";
+        };
+    }
+
+    /** Returns the unsupported kinds of faults, each with the reason. */
+    public static Map<FaultKind, String> impossible() {
+        return FaultKind.impossible(SimulatedFaults::reason);
+    }
+}

@@ -1,0 +1,432 @@
+package raft.harness.search;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.coverage.Coverage;
+import raft.harness.files.FileFormat;
+import raft.harness.files.NewerFormatException;
+import raft.harness.files.UserJson;
+import raft.harness.judge.Outcome;
+import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
+import raft.harness.os.SudoFiles;
+import raft.harness.plan.NodeChoice;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.Seed;
+import raft.harness.shards.Shard;
+import raft.harness.shards.ShardFolders;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The folder of a campaign, which is a search through many seeds.
+ *
+ * <p>It contains {@code campaign.json} (parameters and results), {@code coverage.json}, {@code
+ * failures.jsonl} (each failure is added when it is found), the whole scenarios of the first
+ * failures, and the minimised scenarios of a few.
+ */
+public final class CampaignFolder {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss").withZone(ZoneOffset.UTC);
+    private static final JsonMapper JSON =
+            JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+    private static final JsonMapper PRETTY =
+            JSON.rebuild().enable(SerializationFeature.INDENT_OUTPUT).build();
+
+    private final Path path;
+
+    /**
+     * What a campaign searches. All shards of a search have the same parameters, except for the
+     * shard's number.
+     *
+     * @param count number of seeds, for all shards together
+     * @param workSeconds how long clients send requests, in simulated time
+     * @param plant the planted bug, or null
+     * @param workload the workload, or null if each seed picks its own
+     * @param program the user's program, or null for our own node
+     */
+    public record Parameters(
+            long fromSeed,
+            int count,
+            int workSeconds,
+            @Nullable String plant,
+            @Nullable String workload,
+            @Nullable String program,
+            Shard shard,
+            String commit,
+            String java) {
+        private NodeChoice nodes() {
+            return new NodeChoice(program, plant);
+        }
+
+        private boolean fit(Scenario scenario, NodeChoice nodes) {
+            return scenario.runNanos() == workSeconds * 1_000_000_000L && nodes.isSame(nodes());
+        }
+
+        private Parameters withShard(Shard other) {
+            return new Parameters(
+                    fromSeed, count, workSeconds, plant, workload, program, other, commit, java);
+        }
+    }
+
+    /**
+     * A seed that failed.
+     *
+     * @param scenario the seed's cluster and faults, in words
+     * @param rule the broken rule
+     * @param digest a hash of the run's events
+     * @param repeat the command that repeats the run
+     * @param explain the command that explains the failure
+     * @param simulation see {@link Showed#simulation}
+     */
+    public record Failure(
+            long seed,
+            String scenario,
+            String rule,
+            String what,
+            String digest,
+            String repeat,
+            String explain,
+            String simulation) {
+        /** See {@link Rule#finder}. */
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        public String finder() {
+            return Rules.named(rule).finder();
+        }
+
+        public Showed showed() {
+            return new Showed(simulation, Outcome.VIOLATION.label(), rule, digest, null, null);
+        }
+    }
+
+    /**
+     * The results of all shards of a search.
+     *
+     * @param failures sorted by seed
+     * @param missing shards without results
+     */
+    public record Merged(
+            CampaignFolder folder,
+            Parameters parameters,
+            Campaign.Totals totals,
+            List<Failure> failures,
+            List<Shard> missing) {}
+
+    /**
+     * A failure of a search.
+     *
+     * @param folder the folder of that search
+     */
+    public record Found(Path folder, Failure failure) {
+        /**
+         * Returns the saved scenario if the seed may give another run today. Returns null if the
+         * seed is enough, or if no scenario was saved.
+         */
+        public @Nullable Path scenarioInsteadOfSeed() {
+            CampaignFolder search = new CampaignFolder(folder);
+            return failure.showed().isRepeatable()
+                    ? null
+                    : search.scenarios(failure.seed).filter(Files::exists).findFirst().orElse(null);
+        }
+
+        /** Returns what the search tested, or null if it did not finish. */
+        public @Nullable NodeChoice nodes() throws IOException {
+            return Files.exists(folder.resolve("campaign.json"))
+                    ? new CampaignFolder(folder).parameters().nodes()
+                    : null;
+        }
+    }
+
+    /**
+     * The options that a command gives together with a seed.
+     *
+     * @param workload null if the seed chooses
+     * @param nodeCount 0 if the seed chooses
+     * @param words see {@link Failure#scenario}
+     */
+    public record Query(NodeChoice nodes, @Nullable String workload, int nodeCount, String words) {}
+
+    private CampaignFolder(Path path) {
+        this.path = path;
+    }
+
+    /**
+     * Creates the folder.
+     *
+     * @param root the folder of all runs, usually histories/
+     * @throws IOException if it cannot be created
+     */
+    public static CampaignFolder create(Path root, long fromSeed, Instant now) throws IOException {
+        Path path = root.resolve("sim-seeds").resolve(TIME.format(now) + "-" + fromSeed);
+        for (int again = 2; Files.exists(path); again++) {
+            path = path.resolveSibling(TIME.format(now) + "-" + fromSeed + "." + again);
+        }
+        SudoFiles.writesIn(root);
+        Files.createDirectories(path);
+        return new CampaignFolder(path);
+    }
+
+    /**
+     * Combines the results of all shards in a new folder, as if one machine had run everything. If
+     * a shard ran twice, the result with more seeds counts.
+     *
+     * @param root the folder of all runs
+     * @throws IllegalArgumentException if the parts belong to different searches; the message is
+     *     meant for the user
+     */
+    public static Merged merge(Path root, ShardFolders parts) throws IOException {
+        Map<Shard, CampaignFolder> largest = new TreeMap<>();
+        List<CampaignFolder> all =
+                parts.with("campaign.json").stream().map(CampaignFolder::new).toList();
+        CampaignFolder first = all.getFirst();
+        int shardCount = first.parameters().shard().of();
+        for (CampaignFolder folder : all) {
+            Shard shard = folder.parameters().shard();
+            ShardFolders.checkSame(
+                    first.path,
+                    first.parameters().withShard(new Shard(1, shardCount)),
+                    folder.path,
+                    folder.parameters().withShard(new Shard(1, shard.of())));
+            CampaignFolder other = largest.get(shard);
+            if (other == null || folder.totals().seedCount() > other.totals().seedCount()) {
+                largest.put(shard, folder);
+            }
+        }
+        Parameters parameters = first.parameters().withShard(Shard.ALL);
+        CampaignFolder merged = create(root, parameters.fromSeed(), Instant.now());
+        List<Failure> failures = new ArrayList<>();
+        List<Campaign.Totals> each = new ArrayList<>();
+        for (CampaignFolder folder : largest.values()) {
+            each.add(folder.totals());
+            for (Failure failure : folder.failures()) {
+                failures.add(failure);
+                for (Path file : folder.scenarios(failure.seed()).filter(Files::exists).toList()) {
+                    Files.copy(file, merged.path.resolve(file.getFileName()));
+                }
+            }
+        }
+        failures.sort(Comparator.comparingLong(Failure::seed));
+        for (Failure failure : failures) {
+            merged.failed(failure);
+        }
+        Campaign.Totals totals = each.stream().reduce(Campaign.Totals::plus).orElseThrow();
+        merged.ended(parameters, totals);
+        List<Shard> missing = new ArrayList<>(Shard.split(shardCount));
+        missing.removeAll(largest.keySet());
+        return new Merged(merged, parameters, totals, failures, missing);
+    }
+
+    /**
+     * Returns the newest failure, or null if no search found any.
+     *
+     * @param root the folder of all runs
+     */
+    public static @Nullable Found newestFailure(Path root) throws IOException {
+        for (CampaignFolder search : newestFirst(root)) {
+            Found found = lastFailure(search.path);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns the last failure of a search, preferring those that this simulation can repeat.
+     * Returns null if the folder has no failure of a search.
+     */
+    public static @Nullable Found lastFailure(Path folder) throws IOException {
+        List<Found> all =
+                new CampaignFolder(folder)
+                        .failures().reversed().stream().map(one -> new Found(folder, one)).toList();
+        return all.stream()
+                .filter(one -> one.scenarioInsteadOfSeed() != null)
+                .findFirst()
+                .orElse(all.isEmpty() ? null : all.getFirst());
+    }
+
+    /**
+     * Returns the failure of a seed in the newest search with the same options, or null.
+     *
+     * @param root the folder of all runs
+     * @param planned the scenario that this simulation plans for the seed
+     */
+    static @Nullable Found find(Path root, Seed seed, Scenario planned, Query query)
+            throws IOException {
+        for (CampaignFolder search : newestFirst(root)) {
+            try {
+                Parameters parameters = search.parameters();
+                if (!parameters.fit(planned, query.nodes)) {
+                    continue;
+                }
+                for (Failure failure : search.failures()) {
+                    Found found = new Found(search.path, failure);
+                    if (failure.seed == seed.number()
+                            && seed.fits(failure.simulation)
+                            && isAskedFor(found, parameters, query)) {
+                        return found;
+                    }
+                }
+            } catch (IOException | JacksonException | NewerFormatException e) {
+                // An unfinished or unreadable search must not prevent the replay of a seed.
+            }
+        }
+        return null;
+    }
+
+    private static boolean isAskedFor(Found found, Parameters search, Query query)
+            throws IOException {
+        if (found.failure.showed().isRepeatable()) {
+            return found.failure.scenario.equals(query.words);
+        }
+        // A search does not record --nodes, and shrinking may have removed nodes.
+        Path file = found.scenarioInsteadOfSeed();
+        return Objects.equals(search.workload, query.workload)
+                && (file == null
+                        || query.nodeCount == 0
+                        || ScenarioFile.read(file).options().nodeCount() <= query.nodeCount);
+    }
+
+    private static List<CampaignFolder> newestFirst(Path root) throws IOException {
+        Path searches = root.resolve("sim-seeds");
+        if (!Files.isDirectory(searches)) {
+            return List.of();
+        }
+        try (Stream<Path> folders = Files.list(searches)) {
+            return folders.sorted(Comparator.reverseOrder()).map(CampaignFolder::new).toList();
+        }
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** Returns the file for the minimised scenario of a seed. */
+    public Path scenario(long seed) {
+        return path.resolve("seed-" + seed + ".json");
+    }
+
+    /** Returns the file for the scenario of a seed as it was planned. */
+    public Path wholeScenario(long seed) {
+        return path.resolve("whole-" + seed + ".json");
+    }
+
+    private Stream<Path> scenarios(long seed) {
+        return Stream.of(wholeScenario(seed), scenario(seed));
+    }
+
+    /** Saves a failure. */
+    public void failed(Failure failure) throws IOException {
+        Files.writeString(
+                path.resolve("failures.jsonl"),
+                JSON.writeValueAsString(FileFormat.SEARCH_LINES.stamped(failure)) + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+
+    private List<Failure> failures() throws IOException {
+        Path file = path.resolve("failures.jsonl");
+        return !Files.exists(file)
+                ? List.of()
+                : Files.readAllLines(file).stream()
+                        .map(
+                                line ->
+                                        failure(
+                                                FileFormat.SEARCH_LINES.known(
+                                                        JSON.readTree(line), file)))
+                        .toList();
+    }
+
+    private static Failure failure(JsonNode line) {
+        if (line instanceof ObjectNode older) {
+            List.of("scenario", "explain", "simulation")
+                    .forEach(field -> older.putIfAbsent(field, StringNode.valueOf("")));
+        }
+        return JSON.treeToValue(line, Failure.class);
+    }
+
+    /** Saves the results of the whole campaign. */
+    public void ended(Parameters parameters, Campaign.Totals totals) throws IOException {
+        Map<String, Object> document = new LinkedHashMap<>();
+        JSON.valueToTree(parameters).forEachEntry(document::put);
+        document.put("seeds", totals.seedCount());
+        document.put("failures", totals.failureCount());
+        document.put("unknown", totals.unknownSeeds().size());
+        document.put("unknownSeeds", totals.unknownSeeds());
+        document.put("simulatedSeconds", totals.simulatedSeconds());
+        document.put("seconds", totals.seconds());
+        document.put("heapBytes", totals.heapBytes());
+        Files.writeString(
+                path.resolve("campaign.json"),
+                PRETTY.writeValueAsString(FileFormat.SEARCH.stamped(document)) + "\n");
+        Coverage coverage = totals.coverage();
+        if (coverage != null) {
+            keep(coverage, path);
+        }
+    }
+
+    private Parameters parameters() throws IOException {
+        JsonNode document = document("campaign.json", FileFormat.SEARCH);
+        // Version 0.1.0 had no shards, and another way to say that each seed picks its workload.
+        if (!document.has("shard") && document instanceof ObjectNode older) {
+            older.set("shard", JSON.valueToTree(Shard.ALL));
+            if (older.path("workload").asString("").equals("drawn")) {
+                older.putNull("workload");
+            }
+        }
+        return JSON.treeToValue(document, Parameters.class);
+    }
+
+    private Campaign.Totals totals() throws IOException {
+        JsonNode document = document("campaign.json", FileFormat.SEARCH);
+        JsonNode coverage =
+                Files.exists(path.resolve("coverage.json"))
+                        ? document("coverage.json", FileFormat.COVERAGE)
+                        : MissingNode.getInstance();
+        return new Campaign.Totals(
+                document.path("seeds").asLong(),
+                document.path("failures").asLong(),
+                document.path("unknownSeeds").valueStream().map(JsonNode::asLong).toList(),
+                document.path("simulatedSeconds").asDouble(),
+                document.path("seconds").asDouble(),
+                document.path("heapBytes").asLong(),
+                coverage.has("roles") ? Coverage.of(coverage) : null);
+    }
+
+    private JsonNode document(String name, FileFormat format) throws IOException {
+        Path file = path.resolve(name);
+        return format.known(UserJson.read(file, "a file of a search").tree(), file);
+    }
+
+    /** Saves the coverage of a campaign or of one run in its folder. */
+    public static void keep(Coverage coverage, Path folder) throws IOException {
+        Files.writeString(
+                folder.resolve("coverage.json"),
+                PRETTY.writeValueAsString(FileFormat.COVERAGE.stamped(coverage.document())) + "\n");
+    }
+}

@@ -1,0 +1,63 @@
+package raft.harness.search;
+
+import raft.harness.plan.NodeChoice;
+import raft.harness.plan.Scenario;
+import raft.harness.sim.NodeCode;
+import raft.harness.sim.SimRun;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+
+/**
+ * A failing run that was made smaller and saved.
+ *
+ * @param result the result of a run of the saved file
+ * @param difference how that run differs from the one that was saved, or ""
+ */
+public record Shrunk(Scenario scenario, SimRun.Result result, String difference) {
+    /**
+     * Shrinks a run. The file holds the smallest run so far, so an interruption loses nothing.
+     *
+     * @param failure the result of {@code scenario}
+     * @param seconds maximum real time to spend
+     */
+    public static Shrunk of(
+            Scenario scenario,
+            SimRun.Result failure,
+            NodeCode code,
+            NodeChoice nodes,
+            int seconds,
+            Path file)
+            throws IOException, InterruptedException {
+        ScenarioFile.write(file, scenario, Showed.of(failure, nodes).by(code.program()));
+        var _ =
+                new Minimiser(
+                                code,
+                                failure,
+                                seconds,
+                                (smaller, result) ->
+                                        save(
+                                                file,
+                                                smaller,
+                                                Showed.of(result, nodes).by(code.program())))
+                        .minimise(scenario);
+        Scenario saved = ScenarioFile.read(file);
+        SimRun.Result result = SimRun.run(saved, code, null);
+        String difference = SelfCheck.check(saved, code);
+        return new Shrunk(
+                saved,
+                result,
+                difference.isEmpty()
+                        ? ScenarioFile.showed(file).difference(result, nodes)
+                        : difference);
+    }
+
+    private static void save(Path file, Scenario smaller, Showed showed) {
+        try {
+            ScenarioFile.write(file, smaller, showed);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
