@@ -50,11 +50,11 @@ import java.util.function.Consumer;
  * it.
  */
 final class OneTest {
-    private final Subject subject;
+    final Subject subject;
     private final List<String> members;
     private final LoadOptions load;
     private final ProgramTest programs;
-    private final long seed;
+    final long seed;
     private final String runId = Parameters.newRunId();
 
     /** Whether the lab carries the nodes' messages itself, so that a scenario describes the run. */
@@ -226,7 +226,7 @@ final class OneTest {
                         .by(programs.files()));
     }
 
-    private Parameters parameters() {
+    Parameters parameters() {
         Choice choice = subject.choice();
         return new Parameters(
                 runId,

@@ -57,6 +57,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 
 /** {@code ./raft test}: one run, from parameters to verdict. */
 @Command(
@@ -283,16 +284,10 @@ public final class TestCommand
             isLastTest = done + 1 == testCount;
             status = ExitStatus.FAILURE;
             long chosenSeed = firstSeed + done;
-            Subject subject = begin(asked, chosenSeed);
-            if (programs.search(chosenSeed, nodes, load.workload, stop::isRequested, this::tell)) {
-                repeatScenario();
-                load.choose(subject.policy(), programs);
-            }
-            Scenario saved = programs.saved();
-            Results results =
-                    run(subject, saved == null ? chosenSeed : saved.options().seed(), stop);
+            OneTest test = plan(asked, chosenSeed, stop::isRequested);
+            Results results = run(test, stop);
             if (against != null && !stop.isRequested()) {
-                compare(subject.choice(), results, against, chosenSeed, stop);
+                compare(test.subject.choice(), results, against, chosenSeed, stop);
             }
             if (status != ExitStatus.VALID) {
                 return;
@@ -302,6 +297,23 @@ public final class TestCommand
                         "interrupted after " + (done + 1) + " of " + testCount + " tests");
             }
         }
+    }
+
+    /** Decides all about one test. */
+    OneTest plan(Subject asked, long chosenSeed, BooleanSupplier stopped)
+            throws IOException, InterruptedException {
+        Subject subject = begin(asked, chosenSeed);
+        if (programs.search(chosenSeed, nodes, load.workload, stopped, this::tell)) {
+            repeatScenario();
+            load.choose(subject.policy(), programs);
+        }
+        Scenario saved = programs.saved();
+        return new OneTest(
+                subject,
+                members(subject),
+                load,
+                programs,
+                saved == null ? chosenSeed : saved.options().seed());
     }
 
     private List<String> members(Subject subject) {
@@ -344,8 +356,10 @@ public final class TestCommand
         load.plan = Path.of(first.run()).resolve("plan.json");
         Results second =
                 run(
-                        begin(SubjectOptions.subject(choice.against(other)), chosenSeed),
-                        chosenSeed,
+                        plan(
+                                SubjectOptions.subject(choice.against(other)),
+                                chosenSeed,
+                                stop::isRequested),
                         stop);
         load.plan = givenPlan;
         status = ExitStatus.of(Comparison.worse(first, second).verdict());
@@ -364,9 +378,9 @@ public final class TestCommand
     }
 
     /** Runs the test once. Prints and returns its results. */
-    private Results run(Subject subject, long chosenSeed, Stopping stop)
-            throws IOException, InterruptedException {
-        OneTest test = new OneTest(subject, members(subject), load, programs, chosenSeed);
+    private Results run(OneTest test, Stopping stop) throws IOException, InterruptedException {
+        Subject subject = test.subject;
+        long chosenSeed = test.seed;
         Path root = store == null ? Home.histories(session) : store;
         Results results =
                 !load.leavesRoomBeside() || testCount > 1
