@@ -24,6 +24,9 @@ public record FaultChoice(List<Request> requests) {
     /** After a name in {@code --faults}: inject this only where it is possible. */
     public static final String OPTIONAL = "?";
 
+    /** The value of {@code --faults} for {@link #NONE}. */
+    public static final String NO_FAULTS = "none";
+
     public static final FaultChoice NONE = new FaultChoice(List.of());
     public static final FaultChoice USUAL = of(Family.USUAL);
 
@@ -158,7 +161,7 @@ public record FaultChoice(List<Request> requests) {
                     .map(one -> new Request(one.label(), one.kinds(), one.recipes(), false))
                     .toList();
         }
-        if (word.equals("none")) {
+        if (word.equals(NO_FAULTS)) {
             return List.of();
         }
         if (word.equals(Storm.LABEL)) {

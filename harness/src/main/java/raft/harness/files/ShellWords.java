@@ -2,6 +2,8 @@ package raft.harness.files;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -29,6 +31,11 @@ public final class ShellWords {
     /** Quotes a word that may itself contain single quotes, so that it stays readable. */
     public static String doubleQuoted(String word) {
         return word.matches("[^\"$`\\\\!]*") ? '"' + word + '"' : quoted(word);
+    }
+
+    /** Writes a duration so that an option reads it back to the nanosecond. */
+    public static String seconds(Duration time) {
+        return BigDecimal.valueOf(time.toNanos(), 9).stripTrailingZeros().toPlainString() + "s";
     }
 
     /** Adds an option and its value, unless the value is null. */

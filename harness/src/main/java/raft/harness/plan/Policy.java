@@ -1,10 +1,14 @@
 package raft.harness.plan;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind.Family;
+import raft.harness.faults.Storm;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -12,14 +16,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * How a run treats what it tests.
+ * How a run treats what it tests, and what it does unless the user says otherwise.
  *
- * @param rate requests per second in a test with faults, unless the user names a rate
- * @param concurrency the same for the number of clients
+ * @param load what clients do in a test with faults
+ * @param storm what they do in a storm, if that is the subject's usual test
+ * @param leastTimeout clients wait this long even if the user asks for less
  * @param judges the checks besides those that every run has
  */
 public record Policy(
-        String usualFaults, double rate, int concurrency, Set<Trait> traits, List<Judge> judges) {
+        String usualFaults,
+        Load load,
+        @Nullable Load storm,
+        Duration leastTimeout,
+        Set<Trait> traits,
+        List<Judge> judges) {
     public static final String USUAL_FAULTS = "partition,kill,pause,clock" + FaultChoice.OPTIONAL;
 
     /** What only some runs do. */
@@ -54,9 +64,7 @@ public record Policy(
     /** For our own node, in virtual time. */
     public static final Policy SIMULATED =
             new Policy(
-                    USUAL_FAULTS,
-                    200,
-                    10,
+                    Load.USUAL,
                     Set.of(Trait.CHECKS_LOAD, Trait.NEEDS_ALL_THREADS),
                     List.of(Judges.ACKNOWLEDGED, Judges.NODE_LOGS));
 
@@ -69,9 +77,7 @@ public record Policy(
      */
     public static final Policy STORE =
             new Policy(
-                    USUAL_FAULTS,
-                    100,
-                    20,
+                    Load.USUAL.with(100, 20),
                     Set.of(Trait.CHECKS_LOAD, Trait.TESTS_CLIENT, Trait.ENDS_AT_VIOLATION),
                     List.of(Judges.NODE_LOGS));
 
@@ -81,15 +87,43 @@ public record Policy(
      */
     public static final Policy PROGRAM =
             new Policy(
-                    USUAL_FAULTS,
-                    200,
-                    10,
+                    Load.USUAL.with("register:repeat=on"),
                     Set.of(Trait.ADDS_RECIPES, Trait.TAKES_ANY_PLAN),
                     List.of(Judges.PROGRESS));
+
+    /**
+     * For the user's programs in real time, where a storm finds the most.
+     *
+     * <p>Only clients can notice a lost write there. With few keys, the next write covers it before
+     * anybody reads it. Some clients hang on a deposed leader, and others must write to its
+     * successor.
+     */
+    public static final Policy REAL_TIME_PROGRAM =
+            new Policy(
+                            USUAL_FAULTS,
+                            PROGRAM.load,
+                            Load.USUAL.with("register:keys=40,repeat=on").with(100, 40),
+                            Duration.ofSeconds(1),
+                            PROGRAM.traits,
+                            PROGRAM.judges)
+                    .with(Trait.ENDS_AT_VIOLATION, true);
 
     public Policy {
         traits = Set.copyOf(traits);
         judges = List.copyOf(judges);
+    }
+
+    /** Creates a policy with the usual faults. */
+    public Policy(Load load, Set<Trait> traits, List<Judge> judges) {
+        this(USUAL_FAULTS, load, null, Duration.ZERO, traits, judges);
+    }
+
+    /** Returns what clients do beside these faults, which are written as in {@code --faults}. */
+    Load loadFor(String faults) {
+        if (faults.equals(FaultChoice.NO_FAULTS)) {
+            return load.with(Load.USUAL.rate(), Load.USUAL.clients());
+        }
+        return storm != null && faults.equals(Storm.LABEL) ? storm : load;
     }
 
     public boolean has(Trait trait) {
@@ -104,7 +138,7 @@ public record Policy(
         } else {
             all.remove(trait);
         }
-        return new Policy(usualFaults, rate, concurrency, all, judges);
+        return new Policy(usualFaults, load, storm, leastTimeout, all, judges);
     }
 
     /** Returns this policy without some families in its usual faults. */
@@ -115,9 +149,10 @@ public record Policy(
                         left.removeAll(
                                 List.of(family.label(), family.label() + FaultChoice.OPTIONAL)));
         return new Policy(
-                left.isEmpty() ? "none" : String.join(",", left),
-                rate,
-                concurrency,
+                left.isEmpty() ? FaultChoice.NO_FAULTS : String.join(",", left),
+                load,
+                storm,
+                leastTimeout,
                 traits,
                 judges);
     }

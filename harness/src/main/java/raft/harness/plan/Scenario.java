@@ -126,8 +126,13 @@ public record Scenario(
 
     /** Returns what the clients do: the script, or the workload generated from the seed. */
     public Workload makeWorkload() {
-        Workload drawn = Workloads.parse(workload).make(options.seed(), concurrency, rate);
-        return script == null ? drawn : new ScriptedWorkload(drawn, script, concurrency);
+        return workload(workload, options.seed(), concurrency, rate, script);
+    }
+
+    static Workload workload(
+            String name, long seed, int clients, double rate, @Nullable List<Step> script) {
+        Workload drawn = Workloads.parse(name).make(seed, clients, rate);
+        return script == null ? drawn : new ScriptedWorkload(drawn, script, clients);
     }
 
     /** Returns the workload, the number of faults and the cluster options in one line. */

@@ -30,6 +30,7 @@ import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
 import raft.harness.judge.RunRecord;
+import raft.harness.plan.Pace;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Policy.Trait;
@@ -288,7 +289,7 @@ public final class TestRun {
     private void tune(Cluster cluster, Tuning tuning) throws InterruptedException, IOException {
         Pace pace;
         try (var _ = new SlowStep("measuring how long writes take", progress)) {
-            pace = Pace.measure(cluster, operations(cluster));
+            pace = PaceMeter.measure(cluster, operations(cluster));
         }
         Tuned tuned = pace == null ? null : tuning.tune(pace);
         if (tuned != null) {

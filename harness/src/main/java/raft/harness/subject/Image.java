@@ -21,12 +21,7 @@ final class Image extends InContainers {
     @Override
     public Policy policy() {
         Policy store = Policy.STORE.with(Policy.Trait.TESTS_CLIENT, false);
-        return new Policy(
-                store.usualFaults(),
-                store.rate(),
-                store.concurrency(),
-                store.traits(),
-                Policy.SIMULATED.judges());
+        return new Policy(store.load(), store.traits(), Policy.SIMULATED.judges());
     }
 
     @Override

@@ -80,7 +80,7 @@ public final class Programs implements Subject {
 
     @Override
     public Policy policy() {
-        return Policy.PROGRAM.without(lacks()).with(Policy.Trait.ENDS_AT_VIOLATION, !isVirtual());
+        return (isVirtual() ? Policy.PROGRAM : Policy.REAL_TIME_PROGRAM).without(lacks());
     }
 
     /** A program that keeps its state only in memory must lose it when it is killed. */

@@ -89,7 +89,7 @@ final class ClientProgramRunTest {
 
     @Test
     void paceOfTransactionsIsMeasuredWithTransactions() throws Exception {
-        assertThat(Pace.measure(cluster, List.of("txn"))).isNotNull();
+        assertThat(PaceMeter.measure(cluster, List.of("txn"))).isNotNull();
         assertThat(cluster.asked).extracting(Invocation::f).containsOnly("txn");
     }
 

@@ -18,6 +18,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
+import raft.harness.plan.Load;
 import raft.harness.plan.Policy;
 import raft.harness.report.Results;
 import raft.harness.report.Summary;
@@ -45,7 +46,7 @@ final class EvidenceTest {
 
     private final FakeCluster cluster = new FakeCluster();
     private final MemoryStore store = new MemoryStore();
-    private Policy policy = new Policy("", 0, 0, Set.of(Policy.Trait.CHECKS_LOAD), List.of());
+    private Policy policy = new Policy(Load.USUAL, Set.of(Policy.Trait.CHECKS_LOAD), List.of());
     private double rate = 100;
 
     EvidenceTest() {

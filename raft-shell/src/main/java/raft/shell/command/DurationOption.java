@@ -3,7 +3,6 @@ package raft.shell.command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,10 +38,5 @@ public final class DurationOption implements ITypeConverter<Duration> {
             case "h" -> 3600e9;
             default -> 1e9;
         };
-    }
-
-    /** Writes a duration so that {@link #convert} reads it back to the nanosecond. */
-    public static String words(long nanos) {
-        return BigDecimal.valueOf(nanos, 9).stripTrailingZeros().toPlainString() + "s";
     }
 }

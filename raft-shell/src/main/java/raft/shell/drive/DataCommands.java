@@ -110,7 +110,7 @@ public final class DataCommands {
          */
         private String command(String asked, Duration wait) {
             List<String> words = new ArrayList<>(List.of(name(), "--node", asked));
-            words.addAll(List.of("--timeout", DurationOption.words(wait.toNanos())));
+            words.addAll(List.of("--timeout", ShellWords.seconds(wait)));
             for (OptionSpec option : given().matchedOptions()) {
                 if (!Set.of("--node", "--timeout", "--output").contains(option.longestName())) {
                     words.add(option.longestName());

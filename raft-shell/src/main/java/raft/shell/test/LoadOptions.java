@@ -13,12 +13,12 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Storm;
 import raft.harness.files.ShellWords;
+import raft.harness.plan.Pace;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.SimOptions;
-import raft.harness.run.Pace;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 import raft.shell.command.Candidates;
@@ -180,10 +180,10 @@ final class LoadOptions {
         }
         if (!faults.equals("none") && scenario == null) {
             if (!given.hasMatchedOption("--rate")) {
-                rate = storms ? STORM_RATE : policy.rate();
+                rate = storms ? STORM_RATE : policy.load().rate();
             }
             if (!given.hasMatchedOption("--concurrency")) {
-                concurrency = storms ? STORM_CLIENTS : policy.concurrency();
+                concurrency = storms ? STORM_CLIENTS : policy.load().clients();
             }
         }
     }
@@ -199,7 +199,7 @@ final class LoadOptions {
         List<String> chosen = new ArrayList<>();
         if (pace.hasSlowWrites() && givenTimeout == null) {
             timeout = Duration.ofMillis(pace.timeoutMillis());
-            ShellWords.add(chosen, "--timeout", DurationOption.words(timeout.toNanos()));
+            ShellWords.add(chosen, "--timeout", ShellWords.seconds(timeout));
         }
         // Even clients that all wait for their timeout must reach half the rate.
         double possible =
@@ -217,7 +217,7 @@ final class LoadOptions {
         }
         if (requestCount > 0 && plan == null && !given.hasMatchedOption("--fault-length")) {
             faultLength = Duration.ofMillis(pace.faultMillis(timeout.toMillis()));
-            ShellWords.add(chosen, "--fault-length", DurationOption.words(faultLength.toNanos()));
+            ShellWords.add(chosen, "--fault-length", ShellWords.seconds(faultLength));
         }
         Duration needed =
                 faultLength == null
@@ -364,7 +364,7 @@ final class LoadOptions {
         ShellWords.add(
                 words,
                 "--fault-length",
-                faultLength == null ? null : DurationOption.words(faultLength.toNanos()));
+                faultLength == null ? null : ShellWords.seconds(faultLength));
         ShellWords.add(words, "--plan", plan);
         return words;
     }

@@ -247,7 +247,7 @@ final class MaelstromOptions {
         ShellWords.add(
                 words,
                 "--nemesis-interval",
-                nemesisInterval == null ? null : DurationOption.words(nemesisInterval.toNanos()));
+                nemesisInterval == null ? null : ShellWords.seconds(nemesisInterval));
         ShellWords.add(words, "--availability", availability);
         return words;
     }

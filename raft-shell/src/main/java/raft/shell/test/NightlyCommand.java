@@ -290,7 +290,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
                 matrix,
                 budget.toMillis() - shareMillis,
                 time.toMillis(),
-                combinations.isGiven("--rate") ? rate : subject.policy().rate(),
+                combinations.isGiven("--rate") ? rate : subject.policy().load().rate(),
                 seed,
                 rounds,
                 kinds.stream().flatMap(kind -> canary(kind).stream()).toList(),

@@ -7,6 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import raft.harness.files.FileFormat;
+import raft.harness.files.ShellWords;
 import raft.harness.files.UserText;
 import raft.harness.sim.travel.Decision;
 import raft.harness.sim.travel.Decision.Act;
@@ -14,13 +15,13 @@ import raft.harness.sim.travel.Journey;
 import raft.harness.sim.travel.JourneyFile;
 import raft.harness.sim.travel.Moment;
 import raft.harness.sim.travel.Travel;
-import raft.shell.command.DurationOption;
 import raft.shell.live.Session;
 import raft.shell.test.ProgramOptions;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -212,7 +213,9 @@ public final class BranchCommands {
         private static String goTo(Travel travel, long event, long nanos) {
             Moment moment = travel.moment(event);
             boolean atEvent = moment != null && moment.occurrence().timeNanos() == nanos;
-            return (atEvent ? "" : "goto " + DurationOption.words(nanos) + "; ") + "goto #" + event;
+            return (atEvent ? "" : "goto " + ShellWords.seconds(Duration.ofNanos(nanos)) + "; ")
+                    + "goto #"
+                    + event;
         }
     }
 }

@@ -1,4 +1,4 @@
-package raft.harness.run;
+package raft.harness.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -8,26 +8,14 @@ import raft.checker.history.Value;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
+import raft.harness.plan.Pace;
 import raft.harness.workload.Operation;
 import raft.harness.workload.Retry;
 
-import java.math.BigDecimal;
-import java.math.MathContext;
-import java.math.RoundingMode;
 import java.util.List;
 
-/**
- * How fast a cluster works without faults, and what follows from that for a test.
- *
- * @param electionMillis from the start of the nodes until they took writes
- * @param writeMillis how long a single write takes
- * @param writesPerSecond how many writes it finishes while several clients wait
- */
-public record Pace(long electionMillis, long writeMillis, double writesPerSecond) {
-    /** A faster cluster needs no other settings. */
-    private static final long FAST_WRITE_MILLIS = 100;
-
-    private static final long FAST_ELECTION_MILLIS = 2_000;
+/** Measures the {@link Pace} of a cluster. */
+final class PaceMeter {
     private static final int TOGETHER = 4;
     private static final long PATIENCE_NANOS = 30_000_000_000L;
 
@@ -35,6 +23,8 @@ public record Pace(long electionMillis, long writeMillis, double writesPerSecond
     private static final long FIRST_KEY = 2_000_000;
 
     private static final long FIRST_PROCESS = 2_000_000_000;
+
+    private PaceMeter() {}
 
     /**
      * Measures a cluster that has just started. Returns null if its writes do not succeed.
@@ -53,7 +43,7 @@ public record Pace(long electionMillis, long writeMillis, double writesPerSecond
                         ? -1
                         : nanosOfWrites(cluster, appends, 1, 1);
         long several =
-                one < FAST_WRITE_MILLIS * 1_000_000
+                one < Pace.FAST_WRITE_MILLIS * 1_000_000
                         ? one
                         : nanosOfWrites(cluster, appends, 2, TOGETHER);
         return one < 0 || several < 0
@@ -94,36 +84,5 @@ public record Pace(long electionMillis, long writeMillis, double writesPerSecond
             }
         }
         return -1;
-    }
-
-    public boolean hasSlowWrites() {
-        return writeMillis >= FAST_WRITE_MILLIS;
-    }
-
-    public boolean isSlow() {
-        return hasSlowWrites() || electionMillis >= FAST_ELECTION_MILLIS;
-    }
-
-    /**
-     * Returns a timeout in which a write succeeds although others are ahead of it, in whole half
-     * seconds.
-     */
-    public long timeoutMillis() {
-        return Math.ceilDiv(Math.max(1, 4 * writeMillis), 500) * 500;
-    }
-
-    /**
-     * Returns a length of faults in which the others can elect a leader and clients can use it, in
-     * whole seconds.
-     */
-    public long faultMillis(long timeoutMillis) {
-        return Math.ceilDiv(Math.max(4_500, 2 * electionMillis + 3 * timeoutMillis), 1_000) * 1_000;
-    }
-
-    /** Returns requests per second that the cluster can serve, if about half of them are writes. */
-    public double rate() {
-        return new BigDecimal(writesPerSecond)
-                .round(new MathContext(1, RoundingMode.DOWN))
-                .doubleValue();
     }
 }

@@ -1,0 +1,137 @@
+package raft.harness.plan;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.FaultChoice;
+import raft.harness.faults.FaultPlan;
+import raft.harness.workload.Workloads;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What the user, or a saved scenario, has fixed about a run. Null leaves the choice to {@link
+ * Settings}.
+ *
+ * @param time how long clients send requests
+ * @param availability share of the requests that must be served
+ */
+public record Asked(
+        Clients clients, Faults faults, @Nullable Duration time, @Nullable Double availability) {
+    /**
+     * See {@link Load}.
+     *
+     * @param latency mean delay of the messages between nodes, for which clients must allow
+     * @param script the list of operations, if the workload does not generate them
+     */
+    public record Clients(
+            @Nullable String workload,
+            @Nullable Double rate,
+            @Nullable Integer count,
+            @Nullable Duration timeout,
+            Duration latency,
+            @Nullable List<Scenario.Step> script) {}
+
+    /**
+     * @param names as in {@code --faults}
+     * @param length about how long each fault lasts, and each pause between two
+     * @param interval the same, in Maelstrom's way; {@code length} wins
+     * @param plan the faults to repeat
+     * @param planFile where the user keeps that plan
+     * @param ofEarlierRelease see {@link Asked#inEarlierRelease}
+     */
+    public record Faults(
+            @Nullable String names,
+            @Nullable Duration length,
+            @Nullable Duration interval,
+            @Nullable FaultPlan plan,
+            @Nullable Path planFile,
+            boolean ofEarlierRelease) {}
+
+    /**
+     * Returns the workload as far as it is known before the subject is: perhaps without options.
+     */
+    public String workload() {
+        return Objects.requireNonNullElse(clients.workload, Scenario.REGISTER);
+    }
+
+    /** Returns this with all that a scenario fixes. */
+    public Asked repeating(Scenario saved) {
+        return new Asked(
+                new Clients(
+                        saved.workload(),
+                        saved.rate(),
+                        saved.concurrency(),
+                        Duration.ofNanos(saved.operationTimeoutNanos()),
+                        clients.latency,
+                        saved.script()),
+                withPlan(saved.plan(), faults.planFile).faults,
+                Duration.ofNanos(saved.runNanos()),
+                availability);
+    }
+
+    public Asked withPlan(@Nullable FaultPlan plan, @Nullable Path file) {
+        return with(
+                new Faults(
+                        faults.names,
+                        faults.length,
+                        faults.interval,
+                        plan,
+                        file,
+                        faults.ofEarlierRelease));
+    }
+
+    /**
+     * Returns this for a command that an earlier release printed to repeat a program's run. Such a
+     * command does not name the faults, which included neither a storm nor clocks.
+     */
+    public Asked inEarlierRelease() {
+        return with(
+                new Faults(
+                        faults.names,
+                        faults.length,
+                        faults.interval,
+                        faults.plan,
+                        faults.planFile,
+                        true));
+    }
+
+    private Asked with(Faults other) {
+        return new Asked(clients, other, time, availability);
+    }
+
+    /**
+     * Checks the limits. The lab's own choices are always within them.
+     *
+     * @throws IllegalArgumentException with one sentence that says what is wrong
+     */
+    public void check() {
+        var _ = Workloads.parse(workload());
+        require(
+                time == null || (!time.isZero() && time.compareTo(Duration.ofHours(24)) <= 0),
+                "--time-limit must be more than 0 and at most 24h");
+        require(
+                clients.rate == null || (clients.rate > 0 && clients.rate <= 1_000_000),
+                "--rate must be positive and at most 1000000, got " + clients.rate);
+        require(
+                clients.count == null || (clients.count >= 1 && clients.count <= 1000),
+                "--concurrency must be between 1 and 1000, got " + clients.count);
+        require(
+                clients.timeout == null || !clients.timeout.isZero(),
+                "--timeout must be more than 0");
+        require(
+                faults.length == null || faults.length.toMillis() >= 50,
+                "--fault-length must be at least 50ms");
+        if (faults.names != null) {
+            var _ = FaultChoice.parse(faults.names);
+        }
+    }
+
+    private static void require(boolean holds, String words) {
+        if (!holds) {
+            throw new IllegalArgumentException(words);
+        }
+    }
+}
