@@ -43,8 +43,7 @@ public record Policy(
          * nodes that make their clients slow.
          */
         CHECKS_LOAD,
-        /** The user has named the rate. A rate that the lab chose cannot be missed. */
-        HAS_NAMED_RATE,
+
         /**
          * A saved plan runs whatever it contains, and a single node accepts faults that need
          * several.

@@ -172,6 +172,14 @@ public record Settings(
         return asked.faults().names() != null && !isStorm();
     }
 
+    /** Returns whether {@link Asked#inEarlierRelease} has decided the faults. */
+    public boolean hasEarlierFaults() {
+        return asked.faults().ofEarlierRelease()
+                && asked.faults().names() == null
+                && asked.availability() == null
+                && plan() == null;
+    }
+
     private boolean isStorm() {
         return faults.names.equals(Storm.LABEL);
     }

@@ -4,12 +4,18 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.faults.FaultChoice;
+import raft.harness.files.ShellWords;
+import raft.harness.plan.Load;
+import raft.harness.plan.Settings;
+
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Everything that determines what a run does. It is saved as test.json before the run starts.
+ * The format of test.json, which is saved before a run starts.
  *
  * @param run the run's id, unique on this machine
  * @param cluster "docker", "sim" or "bin" (programs of the user)
@@ -78,6 +84,88 @@ public record Parameters(
         private static long start(ProcessHandle process) {
             return process.info().startInstant().map(Instant::getEpochSecond).orElse(0L);
         }
+    }
+
+    /** What test.json says besides the {@link Settings}. See the fields of the same name. */
+    public record Origin(
+            String run,
+            String cluster,
+            String system,
+            @Nullable String image,
+            @Nullable String bin,
+            @Nullable String plantedBug,
+            List<String> logFailures,
+            boolean selfTest,
+            Command command,
+            List<String> versions,
+            @Nullable Source source) {}
+
+    /**
+     * The command that repeats a run, without its settings.
+     *
+     * @param before the words before the settings
+     * @param simulation the version of the simulation that the seed needs, or null
+     */
+    public record Command(List<String> before, @Nullable String simulation, List<String> after) {
+        private String with(List<String> settings) {
+            return ShellWords.line(
+                    Stream.of(before, settings, after).flatMap(List::stream).toList());
+        }
+    }
+
+    public static Parameters ofTest(Origin origin, Settings settings) {
+        Path planFile = settings.asked().faults().planFile();
+        Load load = settings.load();
+        return new Parameters(
+                origin.run,
+                origin.cluster,
+                origin.system,
+                origin.image,
+                origin.bin,
+                origin.plantedBug,
+                settings.members().size(),
+                load.workload(),
+                FaultChoice.parse(settings.faults().names()).labels(),
+                origin.logFailures,
+                origin.selfTest,
+                planFile == null ? null : planFile.toString(),
+                settings.time().toMillis(),
+                load.rate(),
+                load.clients(),
+                load.timeout().toMillis(),
+                settings.seed(),
+                origin.command.with(settings.words(origin.command.simulation)),
+                origin.versions,
+                settings.faultIntervalMillis(),
+                settings.asked().availability(),
+                origin.source);
+    }
+
+    /** For a cluster of the shell, where the user is the only client and injects all faults. */
+    public static Parameters ofSession(Origin origin, int nodes, long seed) {
+        return new Parameters(
+                origin.run,
+                origin.cluster,
+                origin.system,
+                origin.image,
+                origin.bin,
+                origin.plantedBug,
+                nodes,
+                "shell",
+                List.of(),
+                origin.logFailures,
+                origin.selfTest,
+                null,
+                0,
+                0,
+                1,
+                0,
+                seed,
+                origin.command.with(List.of()),
+                origin.versions,
+                null,
+                null,
+                origin.source);
     }
 
     /** Returns a new ID for a run. */

@@ -23,6 +23,7 @@ import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.files.FileFormat;
+import raft.harness.files.ShellWords;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judge;
@@ -34,6 +35,7 @@ import raft.harness.plan.Pace;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Policy.Trait;
+import raft.harness.plan.Settings;
 import raft.harness.report.Counterexample;
 import raft.harness.report.RawAnswers;
 import raft.harness.report.ReportPage;
@@ -54,7 +56,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -78,18 +82,23 @@ public final class TestRun {
                 throws ClusterException, InterruptedException;
     }
 
-    /** Chooses the settings of a run after the pace of its cluster is known. */
-    @FunctionalInterface
-    public interface Tuning {
-        /** For a run whose settings are fixed. */
-        Tuning NONE = _ -> null;
+    /**
+     * What the caller of a run controls.
+     *
+     * @param root the folder of all runs, usually histories/
+     * @param budget for checking the history
+     * @param progress receives one line of text at a time
+     * @param stopRequested returns true if the run should end early
+     */
+    public record Control(
+            Path root, Budget budget, Consumer<String> progress, BooleanSupplier stopRequested) {}
 
-        /** Returns null to keep the settings. */
-        @Nullable Tuned tune(Pace pace);
+    /** Settings, and the workload that was made from them. */
+    private record Work(Settings settings, Workload workload) {
+        Work(Settings settings) {
+            this(settings, settings.newWorkload());
+        }
     }
-
-    /** The settings of a run with a slow cluster. */
-    public record Tuned(Parameters parameters, Workload workload) {}
 
     /** The cluster could not be started. */
     public static final class ClusterException extends Exception {
@@ -110,17 +119,18 @@ public final class TestRun {
 
     private static final Duration FINAL_PHASE = Duration.ofSeconds(30);
 
-    private Parameters parameters;
-    private final Policy policy;
-    private final FaultChoice asked;
+    /** Replaced once if the cluster is slow. */
+    private Work work;
 
-    /** The part of {@link #asked} that the cluster can have. */
+    private final Policy policy;
+    private final Parameters.Origin origin;
+
+    /** The part of the requested faults that the cluster can have. */
     private FaultChoice choice;
 
     private FaultPlan plan;
     private final boolean drawsPlan;
     private final RunFolder folder;
-    private Workload workload;
     private final Consumer<String> progress;
     private final BooleanSupplier stopRequested;
     private final List<Judgment> judgments = new ArrayList<>();
@@ -146,78 +156,53 @@ public final class TestRun {
     private long startMillis;
 
     private TestRun(
-            Parameters parameters,
+            Settings settings,
             Policy policy,
-            Workload workload,
-            FaultChoice choice,
-            @Nullable FaultPlan plan,
+            Parameters.Origin origin,
             RunFolder folder,
-            Consumer<String> progress,
-            BooleanSupplier stopRequested) {
-        this.parameters = parameters;
+            Control control) {
+        this.work = new Work(settings);
         this.policy = policy;
-        this.asked = choice;
-        this.choice = choice;
-        this.plan = plan == null ? FaultPlan.NONE : plan;
-        this.drawsPlan = plan == null;
+        this.origin = origin;
+        this.choice = settings.faults().choice();
+        this.plan = Objects.requireNonNullElse(settings.plan(), FaultPlan.NONE);
+        this.drawsPlan = settings.plan() == null;
         this.folder = folder;
-        this.workload = workload;
-        this.progress = progress;
-        this.stopRequested = stopRequested;
+        this.progress = control.progress;
+        this.stopRequested = control.stopRequested;
     }
 
     /**
-     * Runs a test.
+     * Runs a test. Unless the settings have a plan, it is generated from the seed after the cluster
+     * has reported which faults it supports.
      *
-     * @param workload what clients do
-     * @param choice the requested faults; {@link Gate} checks that they were proven
-     * @param plan the fault plan, or null to generate it from the seed after the cluster has
-     *     reported which faults it supports
-     * @param root the folder of all runs, usually histories/
-     * @param progress receives one line of text at a time
-     * @param stopRequested returns true if the run should end early
      * @return the results, also saved as results.json if possible
      * @throws IOException if the run's folder cannot be created
      * @throws Offer.RefusedException if the client cannot serve the workload
      */
     public static Results run(
-            Parameters parameters,
+            Settings settings,
             Policy policy,
-            Workload workload,
-            FaultChoice choice,
-            @Nullable FaultPlan plan,
-            Path root,
+            Parameters.Origin origin,
             ClusterStarter starter,
-            Tuning tuning,
-            Budget budget,
-            Consumer<String> progress,
-            BooleanSupplier stopRequested)
+            Control control)
             throws IOException, InterruptedException {
         RunFolder folder =
                 RunFolder.create(
-                        root,
-                        Workloads.parse(parameters.workload()).name(),
-                        parameters.seed(),
+                        control.root,
+                        Workloads.parse(settings.load().workload()).name(),
+                        settings.seed(),
                         Instant.now());
-        folder.save("test.json", FileFormat.TEST, parameters);
-        TestRun run =
-                new TestRun(
-                        parameters,
-                        policy,
-                        workload,
-                        choice,
-                        plan,
-                        folder,
-                        progress,
-                        stopRequested);
+        TestRun run = new TestRun(settings, policy, origin, folder, control);
+        folder.save("test.json", FileFormat.TEST, run.parameters());
         folder.save("plan.json", FileFormat.PLAN, PlanFile.document(run.plan, null));
         folder.setRunning(true);
         try {
-            run.work(starter, tuning);
+            run.execute(starter);
         } finally {
             folder.setRunning(false);
         }
-        Results results = run.judge(Files.exists(folder.historyFile()), budget);
+        Results results = run.judge(Files.exists(folder.historyFile()), control.budget);
         if (!run.refusal.isEmpty()) {
             throw new Offer.RefusedException(run.refusal);
         }
@@ -228,17 +213,17 @@ public final class TestRun {
      * Starts the cluster, runs the test and stops the cluster. If a step fails, its error is kept
      * for the results.
      */
-    private void work(ClusterStarter starter, Tuning tuning) throws InterruptedException {
+    private void execute(ClusterStarter starter) throws InterruptedException {
         try (Cluster cluster = starter.start(folder.path(), progress)) {
             version = cluster.version();
             if (!clientServesWorkload(cluster) || !hasPossibleFault(cluster)) {
                 return;
             }
             try (var _ = new SlowStep("starting the client programs", progress)) {
-                cluster.clientSide().startFor(parameters.concurrency());
+                cluster.clientSide().startFor(work.settings.load().clients());
             }
             if (policy.has(Trait.MEASURES_PACE)) {
-                tune(cluster, tuning);
+                adapt(cluster);
             }
             if (drawsPlan) {
                 drawPlan(cluster);
@@ -272,7 +257,7 @@ public final class TestRun {
     /** Fits the workload to a client program. Returns false if that is impossible. */
     private boolean clientServesWorkload(Cluster cluster) {
         Offer offer = cluster.clientSide().offer();
-        refusal = offer == null ? "" : offer.fit(workload);
+        refusal = offer == null ? "" : offer.fit(work.workload);
         if (!refusal.isEmpty()) {
             fail(refusal);
         }
@@ -282,28 +267,43 @@ public final class TestRun {
     /** Returns the operations that the run will send. */
     private List<String> operations(Cluster cluster) {
         return cluster.clientSide().offer() == null
-                ? Offer.neededBy(workload)
-                : Offer.sentBy(workload);
+                ? Offer.neededBy(work.workload)
+                : Offer.sentBy(work.workload);
     }
 
-    private void tune(Cluster cluster, Tuning tuning) throws InterruptedException, IOException {
+    private void adapt(Cluster cluster) throws InterruptedException, IOException {
         Pace pace;
         try (var _ = new SlowStep("measuring how long writes take", progress)) {
             pace = PaceMeter.measure(cluster, operations(cluster));
         }
-        Tuned tuned = pace == null ? null : tuning.tune(pace);
-        if (tuned != null) {
-            parameters = tuned.parameters;
-            workload = tuned.workload;
-            var _ = clientServesWorkload(cluster);
-            folder.save("test.json", FileFormat.TEST, parameters);
+        if (pace == null) {
+            return;
         }
+        Settings adapted = work.settings.adaptedTo(pace);
+        List<String> changes = adapted.changesSince(work.settings);
+        if (!changes.isEmpty()) {
+            progress.accept(
+                    String.format(
+                            Locale.ROOT,
+                            "the first election took %.1f s and a write takes %.2f s, so the run"
+                                    + " uses %s",
+                            pace.electionMillis() / 1e3,
+                            pace.writeMillis() / 1e3,
+                            ShellWords.line(changes)));
+            work = new Work(adapted);
+            var _ = clientServesWorkload(cluster);
+            folder.save("test.json", FileFormat.TEST, parameters());
+        }
+    }
+
+    private Parameters parameters() {
+        return Parameters.ofTest(origin, work.settings);
     }
 
     /** Returns how long the cluster may need to recover. One that is given long faults is slow. */
     private long recoveryNanos() {
         Long faultMillis =
-                policy.has(Trait.MEASURES_PACE) ? parameters.faultIntervalMillis() : null;
+                policy.has(Trait.MEASURES_PACE) ? work.settings.faultIntervalMillis() : null;
         return Math.max(
                 FINAL_PHASE.toNanos(), faultMillis == null ? 0 : 3 * faultMillis * 1_000_000);
     }
@@ -311,11 +311,11 @@ public final class TestRun {
     private HistoryHeader header(Cluster cluster) {
         return new HistoryHeader(
                 HistoryHeader.SCHEMA,
-                parameters.run(),
-                workload.name(),
-                workload.model(),
+                origin.run(),
+                work.workload.name(),
+                work.workload.model(),
                 cluster.nodes(),
-                parameters.seed());
+                work.settings.seed());
     }
 
     /** Returns false if faults were asked for, but the cluster supports none of them. */
@@ -370,8 +370,8 @@ public final class TestRun {
         // gates do not require them.
         boolean addsRecipes =
                 policy.has(Trait.ADDS_RECIPES)
-                        && parameters.nodes() >= 3
-                        && parameters.timeMillis() >= RECIPES_MILLIS_MIN;
+                        && work.settings.members().size() >= 3
+                        && work.settings.time().toMillis() >= RECIPES_MILLIS_MIN;
         if (cluster.nodes().size() + cluster.spares().size() == 1) {
             List<String> lost = new ArrayList<>(choice.labels());
             choice = choice.ofOneNode();
@@ -384,11 +384,11 @@ public final class TestRun {
         }
         plan =
                 FaultPlan.generate(
-                        parameters.seed(),
+                        work.settings.seed(),
                         Stream.concat(cluster.nodes().stream(), cluster.spares().stream()).toList(),
                         addsRecipes ? choice.forPrograms() : choice,
-                        parameters.timeMillis(),
-                        parameters.faultIntervalMillis());
+                        work.settings.time().toMillis(),
+                        work.settings.faultIntervalMillis());
         if (!cluster.whyNoLeader().isEmpty()) {
             plan = plan.withoutKnownLeader();
         }
@@ -401,7 +401,7 @@ public final class TestRun {
      * tests.
      */
     private boolean clientIsRight(Cluster cluster) throws InterruptedException, IOException {
-        if (!parameters.selfTest() || !policy.has(Trait.TESTS_CLIENT)) {
+        if (!origin.selfTest() || !policy.has(Trait.TESTS_CLIENT)) {
             return true;
         }
         ClientSelfTest.Result result;
@@ -410,7 +410,7 @@ public final class TestRun {
                     ClientSelfTest.run(
                             cluster,
                             Set.copyOf(operations(cluster)),
-                            parameters.operationTimeoutMillis() * 1_000_000,
+                            work.settings.load().timeout().toMillis() * 1_000_000,
                             recoveryNanos() / 2);
         }
         if (result.wrong().isEmpty()) {
@@ -426,7 +426,7 @@ public final class TestRun {
         selfTest = result.lastLines();
         fail(
                 "the self-test before the run failed, so either the client or the store "
-                        + parameters.system()
+                        + origin.system()
                         + " is wrong: "
                         + result.wrong());
         fail("its operations are saved in " + ShortPath.of(saved));
@@ -466,7 +466,7 @@ public final class TestRun {
             throws InterruptedException, IOException {
         try (var nodes = new Witness(cluster, folder.path())) {
             witness = nodes;
-            Model model = Models.named(workload.model());
+            Model model = Models.named(work.workload.model());
             if (Isolation.of(model) == null) {
                 interpretAndCheck(cluster, history, nodes, model);
             } else {
@@ -510,12 +510,12 @@ public final class TestRun {
         Interpreter interpreter =
                 new Interpreter(
                         cluster,
-                        workload,
+                        work.workload,
                         plan,
                         new Interpreter.Options(
-                                parameters.timeMillis() * 1_000_000,
-                                parameters.concurrency(),
-                                parameters.operationTimeoutMillis() * 1_000_000,
+                                work.settings.time().toMillis() * 1_000_000,
+                                work.settings.load().clients(),
+                                work.settings.load().timeout().toMillis() * 1_000_000,
                                 recoveryNanos()),
                         history,
                         new Interpreter.Observer() {
@@ -585,11 +585,12 @@ public final class TestRun {
                                 new RunResults.Facts(
                                         folder.path(),
                                         tested(),
-                                        parameters.repeat(),
-                                        workload.model(),
-                                        workload.functions(),
+                                        parameters().repeat(),
+                                        work.workload.model(),
+                                        work.workload.functions(),
                                         gates,
-                                        Gate.neverTested(record, asked, choice),
+                                        Gate.neverTested(
+                                                record, work.settings.faults().choice(), choice),
                                         warnings,
                                         selfTest,
                                         secondsToFirstOperation,
@@ -625,11 +626,13 @@ public final class TestRun {
 
     private List<Judge> judges(List<Gate> gates, Budget budget) {
         List<Judge> judges = new ArrayList<>(List.of(Judges.SEEN_LIVE));
-        Double availability = parameters.availability();
+        Double availability = work.settings.asked().availability();
         if (availability != null) {
-            judges.add(Judges.ofAvailability(availability, parameters.timeMillis() * 1_000_000));
+            judges.add(
+                    Judges.ofAvailability(
+                            availability, work.settings.time().toMillis() * 1_000_000));
         }
-        judges.add(Judges.ofHistory(Models.named(workload.model()), budget, foundDuringRun));
+        judges.add(Judges.ofHistory(Models.named(work.workload.model()), budget, foundDuringRun));
         judges.add(Judges.DURABILITY);
         judges.add(Judges.FINAL_STATES);
         judges.addAll(policy.judges());
@@ -650,7 +653,7 @@ public final class TestRun {
         try {
             return NodeLogs.read(
                     folder.path(),
-                    parameters.logFailures(),
+                    origin.logFailures(),
                     exits,
                     policy.has(Trait.NEEDS_ALL_THREADS));
         } catch (IOException | UncheckedIOException e) {
@@ -661,19 +664,19 @@ public final class TestRun {
 
     private List<Gate> gates() {
         // A shrunk run is small on purpose: it only tests whether one failure still occurs.
-        if (workload.isShrunk()) {
+        if (work.workload.isShrunk()) {
             return Gate.ofFinalPhase(record);
         }
+        // A rate that the lab chose cannot be missed.
+        boolean isRateNamed = work.settings.asked().clients().rate() != null;
         return Gate.judge(
                 record,
-                workload.functions(),
+                work.workload.functions(),
                 !drawsPlan,
                 choice,
-                policy.has(Trait.CHECKS_LOAD) && policy.has(Trait.HAS_NAMED_RATE)
-                        ? parameters.rate()
-                        : 0,
-                policy.has(Trait.CHECKS_LOAD) && parameters.concurrency() > 1,
-                parameters.nodes());
+                policy.has(Trait.CHECKS_LOAD) && isRateNamed ? work.settings.load().rate() : 0,
+                policy.has(Trait.CHECKS_LOAD) && work.settings.load().clients() > 1,
+                work.settings.members().size());
     }
 
     /**
@@ -696,6 +699,6 @@ public final class TestRun {
 
     /** Returns what was tested, for example "etcd 3.5.16" or the name of an image. */
     private @Nullable String tested() {
-        return version.isEmpty() ? parameters.image() : parameters.system() + " " + version;
+        return version.isEmpty() ? origin.image() : origin.system() + " " + version;
     }
 }

@@ -20,7 +20,6 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.judge.NodeLogs;
 import raft.harness.report.Results;
-import raft.harness.run.Parameters;
 import raft.harness.run.Runs;
 import raft.harness.workload.Workloads;
 
@@ -72,29 +71,14 @@ final class EveryWorkloadContainersTest {
         double rate = 45;
         int clients = 15;
         var parameters =
-                new Parameters(
-                        shared.runId(),
+                new Runs.Given(
                         "docker",
                         "raft",
-                        null,
-                        null,
-                        null,
-                        3,
-                        workload,
-                        List.of(),
-                        List.of(),
                         true,
-                        null,
+                        3,
+                        Runs.load(workload, rate, clients, 500),
                         timeMillis,
-                        rate,
-                        clients,
-                        500,
-                        11,
-                        "",
-                        List.of(),
-                        null,
-                        null,
-                        null);
+                        11);
 
         Results results =
                 Runs.run(

@@ -20,7 +20,6 @@ import raft.harness.faults.Needs;
 import raft.harness.judge.Rules;
 import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
-import raft.harness.run.Parameters;
 import raft.harness.run.Runs;
 import raft.harness.sim.MessageLog;
 import raft.harness.sim.NodeCode;
@@ -132,29 +131,14 @@ final class TrueClaimsTest {
             String kind, int nodes, long seed, long millis, String faults, Starter starter)
             throws Exception {
         var parameters =
-                new Parameters(
-                        "t",
+                new Runs.Given(
                         kind,
                         "raft",
-                        null,
-                        null,
-                        null,
-                        nodes,
-                        "register",
-                        List.of(),
-                        List.of(),
                         false,
-                        null,
+                        nodes,
+                        Runs.load("register", 30, 5, 1_000),
                         millis,
-                        30,
-                        5,
-                        1_000,
-                        seed,
-                        "",
-                        List.of(),
-                        null,
-                        null,
-                        null);
+                        seed);
         return Runs.run(
                 parameters,
                 FaultChoice.parse(faults),

@@ -47,9 +47,8 @@ final class ClientProgramRunTest {
                     }
                 };
         var parameters =
-                new Parameters(
-                        "t", "fake", "theirs", null, null, null, 3, workload, List.of(), List.of(),
-                        true, null, 5_000, 100, 10, 1_000, 42, "", List.of(), null, null, null);
+                new Runs.Given(
+                        "fake", "theirs", true, 3, Runs.load(workload, 100, 10, 1_000), 5_000, 42);
         return Runs.run(
                 parameters,
                 FaultChoice.parse("none"),

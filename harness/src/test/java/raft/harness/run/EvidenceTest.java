@@ -48,6 +48,7 @@ final class EvidenceTest {
     private final MemoryStore store = new MemoryStore();
     private Policy policy = new Policy(Load.USUAL, Set.of(Policy.Trait.CHECKS_LOAD), List.of());
     private double rate = 100;
+    private boolean namesRate;
 
     EvidenceTest() {
         cluster.executor = store::apply;
@@ -59,41 +60,20 @@ final class EvidenceTest {
 
     private Results run(String workload, FaultChoice choice, FaultPlan plan) throws Exception {
         var parameters =
-                new Parameters(
-                        "t1",
+                new Runs.Given(
                         "fake",
                         "other",
-                        null,
-                        null,
-                        null,
-                        3,
-                        workload,
-                        choice.labels(),
-                        List.of(),
                         false,
-                        null,
+                        3,
+                        Runs.load(workload, rate, 10, 500),
                         RUN_NANOS / 1_000_000,
-                        rate,
-                        10,
-                        500,
-                        42,
-                        "again",
-                        List.of(),
-                        null,
-                        null,
-                        null);
+                        42);
         return TestRun.run(
-                parameters,
+                parameters.settings(choice, plan, namesRate),
                 policy,
-                Workloads.parse(workload).make(42, 10, rate),
-                choice,
-                plan,
-                root,
+                parameters.origin(),
                 (_, _) -> cluster,
-                TestRun.Tuning.NONE,
-                Budget.DEFAULT,
-                _ -> {},
-                () -> false);
+                new TestRun.Control(root, Budget.DEFAULT, _ -> {}, () -> false));
     }
 
     private static List<String> failedGates(Results results) {
@@ -288,7 +268,7 @@ final class EvidenceTest {
     @Test
     void onlyARateThatTheUserNamedCanBeMissed() throws Exception {
         rate = 5_000;
-        policy = policy.with(Policy.Trait.HAS_NAMED_RATE, true);
+        namesRate = true;
         Results results = run("register", KILL);
         assertThat(failedGates(results)).containsExactly("rate");
         assertThat(String.join("\n", Summary.lines(results)))

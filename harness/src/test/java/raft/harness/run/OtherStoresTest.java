@@ -42,10 +42,14 @@ final class OtherStoresTest {
 
     private Results run(String workload, String faults) throws Exception {
         var parameters =
-                new Parameters(
-                        "t", "fake", "theirs", null, null, null, 3, workload, List.of(), List.of(),
-                        selfTest, null, 20_000, 100, 10, 1_000, 42, "", List.of(), null, null,
-                        null);
+                new Runs.Given(
+                        "fake",
+                        "theirs",
+                        selfTest,
+                        3,
+                        Runs.load(workload, 100, 10, 1_000),
+                        20_000,
+                        42);
         return Runs.run(
                 parameters,
                 FaultChoice.parse(faults),

@@ -3,22 +3,77 @@ package raft.harness.run;
 import raft.checker.Budget;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
+import raft.harness.plan.Asked;
+import raft.harness.plan.Load;
 import raft.harness.plan.Policy;
+import raft.harness.plan.Settings;
 import raft.harness.report.Results;
-import raft.harness.workload.Workload;
-import raft.harness.workload.Workloads;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
-/** Runs tests with the workload that their parameters name. */
+/** Runs tests whose settings the lab has chosen, so that no rate can be missed. */
 public final class Runs {
+    /** All about a run except its faults. */
+    public record Given(
+            String cluster,
+            String system,
+            boolean selfTest,
+            int nodes,
+            Load load,
+            long millis,
+            long seed) {
+        Settings settings(FaultChoice choice, FaultPlan plan, boolean namesRate) {
+            var asked =
+                    new Asked(
+                            new Asked.Clients(
+                                    null,
+                                    namesRate ? load.rate() : null,
+                                    null,
+                                    null,
+                                    Duration.ZERO,
+                                    null),
+                            new Asked.Faults(null, null, null, plan, null, false),
+                            null,
+                            null);
+            return new Settings(
+                    asked,
+                    IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList(),
+                    load,
+                    new Settings.Faults(FaultChoice.NO_FAULTS, choice, null),
+                    Duration.ofMillis(millis),
+                    seed);
+        }
+
+        Parameters.Origin origin() {
+            return new Parameters.Origin(
+                    "t1",
+                    cluster,
+                    system,
+                    null,
+                    null,
+                    null,
+                    List.of(),
+                    selfTest,
+                    new Parameters.Command(List.of("./raft", "test"), null, List.of()),
+                    List.of(),
+                    null);
+        }
+    }
+
     private Runs() {}
 
+    public static Load load(String workload, double rate, int clients, long timeoutMillis) {
+        return new Load(workload, rate, clients, Duration.ofMillis(timeoutMillis));
+    }
+
     public static Results run(
-            Parameters parameters,
+            Given given,
             FaultPlan plan,
             Path root,
             TestRun.ClusterStarter starter,
@@ -26,12 +81,11 @@ public final class Runs {
             Consumer<String> progress,
             BooleanSupplier stop)
             throws IOException, InterruptedException {
-        return run(
-                parameters, FaultChoice.ofPlan(plan), plan, root, starter, budget, progress, stop);
+        return run(given, FaultChoice.ofPlan(plan), plan, root, starter, budget, progress, stop);
     }
 
     public static Results run(
-            Parameters parameters,
+            Given given,
             FaultChoice choice,
             FaultPlan plan,
             Path root,
@@ -41,23 +95,14 @@ public final class Runs {
             BooleanSupplier stop)
             throws IOException, InterruptedException {
         Policy policy =
-                parameters.cluster().equals("bin")
+                given.cluster().equals("bin")
                         ? Policy.PROGRAM
-                        : parameters.system().equals("raft") ? Policy.SIMULATED : Policy.STORE;
-        Workload workload =
-                Workloads.parse(parameters.workload())
-                        .make(parameters.seed(), parameters.concurrency(), parameters.rate());
+                        : given.system().equals("raft") ? Policy.SIMULATED : Policy.STORE;
         return TestRun.run(
-                parameters,
+                given.settings(choice, plan, false),
                 policy,
-                workload,
-                choice,
-                plan,
-                root,
+                given.origin(),
                 starter,
-                TestRun.Tuning.NONE,
-                budget,
-                progress,
-                stop);
+                new TestRun.Control(root, budget, progress, stop));
     }
 }

@@ -57,30 +57,9 @@ final class TestRunTest {
 
     private final FakeCluster cluster = new FakeCluster();
 
-    private static Parameters parameters(double rate) {
-        return new Parameters(
-                "t1",
-                "fake",
-                "raft",
-                null,
-                null,
-                null,
-                3,
-                "register",
-                List.of("partition", "kill"),
-                List.of(),
-                true,
-                null,
-                20_000,
-                rate,
-                10,
-                1_000,
-                42,
-                "./raft test --seed 42",
-                List.of(),
-                null,
-                null,
-                null);
+    private static Runs.Given parameters(double rate) {
+        return new Runs.Given(
+                "fake", "raft", true, 3, Runs.load("register", rate, 10, 1_000), 20_000, 42);
     }
 
     private Results run(FaultPlan plan, TestRun.ClusterStarter starter)
@@ -117,7 +96,7 @@ final class TestRunTest {
         assertThat(folder.getFileName().toString()).matches("\\d{8}T\\d{6}-42");
         assertThat(folder).isDirectoryContaining(path -> path.endsWith("test.json"));
         assertThat(Files.readString(folder.resolve("test.json")))
-                .contains("\"repeat\" : \"./raft test --seed 42\"");
+                .contains("\"repeat\" : \"./raft test --workload register --time-limit 20s");
         assertThat(Files.readString(folder.resolve("plan.json")))
                 .contains("partition-leader-alone")
                 .contains("\"resolved\" : \"cut [");

@@ -231,33 +231,32 @@ public final class Session implements AutoCloseable {
         folder.save(
                 "test.json",
                 FileFormat.TEST,
-                new Parameters(
-                        run,
-                        kind,
-                        subject != null
-                                ? subject.system()
-                                : began.program() == null ? "raft" : "bin",
-                        subject == null ? null : subject.choice().image(),
-                        began.program(),
-                        began.bug(),
+                Parameters.ofSession(
+                        new Parameters.Origin(
+                                run,
+                                kind,
+                                subject != null
+                                        ? subject.system()
+                                        : began.program() == null ? "raft" : "bin",
+                                subject == null ? null : subject.choice().image(),
+                                began.program(),
+                                began.bug(),
+                                List.of(),
+                                true,
+                                new Parameters.Command(
+                                        List.of(
+                                                ShellWords.LAB,
+                                                "shell",
+                                                "-f",
+                                                folder.path().resolve("session.raft").toString()),
+                                        null,
+                                        List.of()),
+                                List.of(Home.version(), "java " + Runtime.version()),
+                                subject == null
+                                        ? null
+                                        : Parameters.Source.here(subject.arguments())),
                         nodes.size(),
-                        "shell",
-                        List.of(),
-                        List.of(),
-                        true,
-                        null,
-                        0,
-                        0,
-                        1,
-                        0,
-                        seed,
-                        ShellWords.lab("shell -f ")
-                                + ShellWords.quoted(
-                                        folder.path().resolve("session.raft").toString()),
-                        List.of(Home.version(), "java " + Runtime.version()),
-                        null,
-                        null,
-                        subject == null ? null : Parameters.Source.here(subject.arguments())));
+                        seed));
         LiveCluster taken =
                 maker.make(
                         folder.path(),

@@ -8,8 +8,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 import raft.checker.model.Isolation;
+import raft.harness.faults.FaultChoice;
 import raft.harness.files.ShellWords;
 import raft.harness.files.UserText;
+import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.workload.Workloads;
 import raft.shell.command.DurationOption;
@@ -156,8 +158,22 @@ final class MaelstromOptions {
         return name.equals("lin-kv") ? "register" : name;
     }
 
+    /** Returns the workload with the options about keys, or null if the user has fixed neither. */
+    @Nullable String workloadOf(@Nullable String given) {
+        String workload = withKeys(given == null ? Scenario.REGISTER : workload(given));
+        return given == null && workload.equals(Scenario.REGISTER) ? null : workload;
+    }
+
+    /** Returns the faults of {@code --nemesis}, or else the given ones. */
+    @Nullable String faultsOr(@Nullable String given) {
+        if (nemesis == null) {
+            return given;
+        }
+        return nemesis.isBlank() ? FaultChoice.NO_FAULTS : nemesis;
+    }
+
     /** Adds the options about keys and transactions to a workload. */
-    String withKeys(String workload) {
+    private String withKeys(String workload) {
         if (workload.startsWith(Workloads.ECHO)) {
             return workload;
         }
@@ -224,15 +240,10 @@ final class MaelstromOptions {
         };
     }
 
-    /** Returns how long Maelstrom's clients would wait because of the latency. */
-    Duration timeout() {
-        return Duration.ofMillis(10L * latencyMillis);
-    }
-
-    @Nullable Long intervalMillis() {
+    @Nullable Duration interval() {
         return nemesisInterval == null
                 ? null
-                : Math.max(INTERVAL_MILLIS_MIN, nemesisInterval.toMillis());
+                : Duration.ofMillis(Math.max(INTERVAL_MILLIS_MIN, nemesisInterval.toMillis()));
     }
 
     /** Returns these options for the command that repeats a run. The keys are in its workload. */

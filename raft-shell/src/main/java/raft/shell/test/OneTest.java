@@ -9,15 +9,12 @@ import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Needs;
-import raft.harness.faults.Storm;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Hard;
 import raft.harness.judge.Rules;
 import raft.harness.judge.SelfChecking;
-import raft.harness.plan.Pace;
 import raft.harness.plan.PlanFile;
-import raft.harness.plan.Policy;
-import raft.harness.plan.Seed;
+import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.Simulation;
 import raft.harness.report.Results;
@@ -30,7 +27,6 @@ import raft.harness.sim.SimulatedCluster;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
-import raft.harness.workload.Workload;
 import raft.shell.command.Home;
 import raft.shell.command.OwnPrograms;
 
@@ -39,22 +35,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/**
- * One run of {@code ./raft test}: puts its parameters together, starts it, and saves how to repeat
- * it.
- */
+/** One run of {@code ./raft test}: starts it, and saves how to repeat it. */
 final class OneTest {
-    final Subject subject;
-    private final List<String> members;
-    private final LoadOptions load;
-    private final ProgramTest programs;
-    final long seed;
+    final TestRequest request;
+    final Settings settings;
+    private final Subject subject;
+    private final @Nullable ProgramTest program;
     private final String runId = Parameters.newRunId();
 
     /** Whether the lab carries the nodes' messages itself, so that a scenario describes the run. */
@@ -62,18 +53,12 @@ final class OneTest {
 
     private @Nullable Cluster started;
 
-    OneTest(
-            Subject subject,
-            List<String> members,
-            LoadOptions load,
-            ProgramTest programs,
-            long seed) {
-        this.subject = subject;
-        this.members = members;
-        this.load = load;
-        this.programs = programs;
-        this.seed = seed;
-        this.hasScenario = subject.isVirtual() || programs.isGiven();
+    OneTest(TestRequest request, Settings settings) {
+        this.request = request;
+        this.settings = settings;
+        this.subject = request.subject();
+        this.program = request.program();
+        this.hasScenario = subject.isVirtual() || program != null;
     }
 
     /**
@@ -88,49 +73,23 @@ final class OneTest {
             Stopping stop,
             BooleanSupplier isOver)
             throws IOException, InterruptedException {
-        FaultPlan saved = load.savedPlan(members, programs.isGiven() || !subject.isVirtual());
-        FaultChoice choice =
-                saved == null ? FaultChoice.parse(load.faults) : FaultChoice.ofPlan(saved);
-        boolean grows =
-                subject.canGrow()
-                        && (saved == null
-                                ? choice.kinds().contains(FaultKind.MEMBERSHIP_GROW)
-                                : saved.needsSpare(members));
-        Workload workload = load.makeWorkload(seed);
-        SimOptions simulation = programs.simulated(seed, members.size());
-        TestRun.ClusterStarter starter =
-                (folder, told) ->
-                        start(
-                                new Setup(
-                                        runId,
-                                        members,
-                                        grows ? 1 : 0,
-                                        simulation,
-                                        load.givenFaults != null
-                                                && !load.faults.equals(Storm.LABEL),
-                                        workload.functions(),
-                                        Needs.of(choice),
-                                        Map.of(),
-                                        folder,
-                                        told),
-                                stop);
+        BooleanSupplier isStopped = () -> stop.isRequested() || isOver.getAsBoolean();
+        SimOptions simulation =
+                program == null
+                        ? SimOptions.defaults(settings.seed(), settings.members().size())
+                        : program.simulated(settings, request.repeated());
+        Budget budget = new Budget(checkTime, Runtime.getRuntime().maxMemory() / 2);
         try {
             Results results =
                     TestRun.run(
-                            parameters(),
-                            subject.policy().with(Policy.Trait.HAS_NAMED_RATE, load.namesRate()),
-                            workload,
-                            choice,
-                            saved,
-                            root,
-                            starter,
-                            pace -> tune(pace, choice, progress),
-                            new Budget(checkTime, Runtime.getRuntime().maxMemory() / 2),
-                            progress,
-                            () -> stop.isRequested() || isOver.getAsBoolean());
+                            settings,
+                            subject.policy(),
+                            origin(),
+                            (folder, told) -> start(setup(simulation, folder, told), stop),
+                            new TestRun.Control(root, budget, progress, isStopped));
             if (hasScenario) {
                 OwnPrograms.ofUser().add(subject.choice().simulatedNodes());
-                keepScenario(results, simulation, stop.isRequested() || isOver.getAsBoolean());
+                keepScenario(results, simulation, isStopped.getAsBoolean());
             }
             return results;
         } catch (IOException e) {
@@ -150,40 +109,46 @@ final class OneTest {
      * @param keepsSize whether the user has chosen the number of nodes
      */
     OneTest beside(int number, boolean keepsSize) {
+        List<String> members = settings.members();
         List<String> nodes = keepsSize || number % 3 == 0 ? members : members.subList(0, 3);
-        return new OneTest(subject, nodes, load, programs, seed + number);
+        return new OneTest(request, settings.with(nodes, settings.seed() + number));
     }
 
     /** Returns the hard situations of the finished run, or null if they were not counted. */
     @Nullable Set<Hard> reached() {
-        return started instanceof SelfChecking checked && members.size() > 1
+        return started instanceof SelfChecking checked && settings.members().size() > 1
                 ? checked.reached()
                 : null;
     }
 
-    private TestRun.@Nullable Tuned tune(Pace pace, FaultChoice choice, Consumer<String> progress) {
-        List<String> chosen =
-                pace.isSlow() ? load.adapt(pace, choice.requests().size()) : List.of();
-        if (chosen.isEmpty()) {
-            return null;
-        }
-        progress.accept(
-                String.format(
-                        Locale.ROOT,
-                        "the first election took %.1f s and a write takes %.2f s, so the run uses"
-                                + " %s",
-                        pace.electionMillis() / 1e3,
-                        pace.writeMillis() / 1e3,
-                        ShellWords.line(chosen)));
-        return new TestRun.Tuned(parameters(), load.makeWorkload(seed));
+    private Setup setup(SimOptions simulation, Path folder, Consumer<String> progress) {
+        FaultPlan plan = settings.plan();
+        FaultChoice choice = settings.faults().choice();
+        boolean needsSpare =
+                plan == null
+                        ? choice.kinds().contains(FaultKind.MEMBERSHIP_GROW)
+                        : plan.needsSpare(settings.members());
+        return new Setup(
+                runId,
+                settings.members(),
+                needsSpare && subject.canGrow() ? 1 : 0,
+                simulation,
+                settings.namesSingleFaults(),
+                settings.newWorkload().functions(),
+                Needs.of(choice),
+                Map.of(),
+                folder,
+                progress);
     }
 
     private Cluster start(Setup setup, Stopping stop) throws TestRun.ClusterException {
-        programs.checkRepeats(
-                seed,
-                members.size(),
-                setup.functions().contains(TxnStep.FUNCTION),
-                setup.progress());
+        if (program != null) {
+            program.checkRepeats(
+                    settings.seed(),
+                    setup.members().size(),
+                    setup.functions().contains(TxnStep.FUNCTION),
+                    setup.progress());
+        }
         try (var _ = hasScenario ? null : stop.starting.enter()) {
             Cluster cluster = subject.start(setup);
             started = cluster;
@@ -199,7 +164,7 @@ final class OneTest {
     private void keepScenario(Results results, SimOptions simulation, boolean wasStopped)
             throws IOException {
         Path folder = Path.of(results.run());
-        if (!programs.isGiven() && started instanceof SimulatedCluster simulated) {
+        if (program == null && started instanceof SimulatedCluster simulated) {
             CampaignFolder.keep(simulated.coverage(), folder);
         }
         String rule =
@@ -213,7 +178,8 @@ final class OneTest {
                                         .name();
         ScenarioFile.write(
                 folder.resolve(ScenarioFile.NAME),
-                load.scenario(simulation, PlanFile.read(folder.resolve("plan.json"), members)),
+                settings.scenario(
+                        simulation, PlanFile.read(folder.resolve("plan.json"), settings.members())),
                 new Showed(
                                 subject.isVirtual() ? Simulation.name() : Showed.REAL_TIME,
                                 results.verdict(),
@@ -223,58 +189,47 @@ final class OneTest {
                                         : null,
                                 subject.choice().simulatedNodes(),
                                 null)
-                        .by(programs.files()));
+                        .by(program == null ? null : program.files));
     }
 
-    Parameters parameters() {
+    Parameters.Origin origin() {
         Choice choice = subject.choice();
-        return new Parameters(
+        return new Parameters.Origin(
                 runId,
                 subject.kind(),
                 subject.system(),
                 choice.image(),
                 choice.bin(),
                 choice.bug(),
-                members.size(),
-                load.workload,
-                FaultChoice.parse(load.faults).labels(),
                 choice.nodes().logFailures(),
                 !choice.nodes().skipsSelfTest(),
-                load.plan == null ? null : load.plan.toString(),
-                load.time.toMillis(),
-                load.rate,
-                load.concurrency,
-                load.timeout.toMillis(),
-                seed,
-                repeat(),
+                command(),
                 List.of(
                         Home.version(),
                         "java " + Runtime.version(),
                         System.getProperty("os.name") + " " + System.getProperty("os.version")),
-                load.faultLength == null
-                        ? programs.maelstrom.intervalMillis()
-                        : Long.valueOf(load.faultLength.toMillis()),
-                programs.maelstrom.availability,
                 Parameters.Source.here(subject.arguments()));
     }
 
-    private String repeat() {
-        List<String> words = new ArrayList<>(List.of(ShellWords.LAB, "test"));
-        if (programs.isGiven()) {
-            words.addAll(programs.words(members.size()));
-        } else {
-            words.addAll(subject.originWords());
+    private Parameters.Command command() {
+        Choice choice = subject.choice();
+        int nodeCount = settings.members().size();
+        List<String> before = new ArrayList<>(List.of(ShellWords.LAB, "test"));
+        if (program == null) {
+            before.addAll(subject.originWords());
             ShellWords.add(
-                    words, "--cluster", subject.originWords().isEmpty() ? subject.kind() : null);
-            ShellWords.add(words, "--nodes", subject.nodes().isEmpty() ? members.size() : null);
+                    before, "--cluster", subject.originWords().isEmpty() ? subject.kind() : null);
+            ShellWords.add(before, "--nodes", subject.nodes().isEmpty() ? nodeCount : null);
+        } else {
+            before.addAll(program.words(nodeCount, request.repeated()));
         }
-        words.addAll(subject.choice().nodes().words());
-        words.addAll(
-                load.words(
-                        subject.isVirtual() && programs.replay == null
-                                ? Seed.here(seed)
-                                : new Seed(seed, null)));
-        words.addAll(subject.choice().variantWords());
-        return ShellWords.line(words) + programs.arguments();
+        before.addAll(choice.nodes().words());
+        List<String> after = new ArrayList<>(choice.variantWords());
+        if (!choice.binArguments().isEmpty()) {
+            after.add("--");
+            after.addAll(choice.binArguments());
+        }
+        boolean seedDecides = subject.isVirtual() && (program == null || !program.replays());
+        return new Parameters.Command(before, seedDecides ? Simulation.name() : null, after);
     }
 }

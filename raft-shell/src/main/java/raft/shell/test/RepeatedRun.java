@@ -5,7 +5,7 @@ import raft.harness.plan.Seed;
 import raft.harness.report.ShortPath;
 import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
-import raft.harness.sim.NodeCode;
+import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
@@ -24,13 +24,15 @@ final class RepeatedRun {
     private RepeatedRun() {}
 
     /** Judges a valid test that was meant to repeat this scenario. */
-    static Finding ofScenario(Path file, Subject subject, ProgramTest programs) throws IOException {
+    static Finding ofScenario(Path file, Subject subject) throws IOException {
         Original original = Original.ofFile(file);
         if (!original.showed().isFailureElsewhere()) {
             return Finding.NONE;
         }
-        NodeCode code = programs.code();
-        Reproduction found = code == null ? null : Reproduction.of(original, code);
+        Reproduction found =
+                subject instanceof Programs programs
+                        ? Reproduction.of(original, programs.runs().code())
+                        : null;
         if (found != null && found.pass() == Reproduction.Pass.FIXED) {
             return new Finding(found.note(), false);
         }
@@ -52,12 +54,11 @@ final class RepeatedRun {
      * @param run the test's folder
      * @param looksPrinted whether the command may be one that the lab printed
      */
-    static Finding ofSeed(
-            Seed seed, Path run, Subject subject, ProgramTest programs, boolean looksPrinted)
+    static Finding ofSeed(Seed seed, Path run, Subject subject, boolean looksPrinted)
             throws IOException {
         Path saved = SeedOrigin.scenario(run, seed);
         if (saved != null) {
-            return ofScenario(saved, subject, programs);
+            return ofScenario(saved, subject);
         }
         return seed.isOfOtherSimulation()
                 ? new Finding(

@@ -11,18 +11,15 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import raft.harness.docker.engine.EngineException;
-import raft.harness.faults.FaultChoice;
-import raft.harness.files.ShellWords;
-import raft.harness.judge.Hard;
+import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
+import raft.harness.plan.Settings;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
-import raft.harness.report.ShortPath;
-import raft.harness.report.Summary;
-import raft.harness.search.ScenarioFile;
 import raft.harness.sim.program.Course;
 import raft.harness.subject.Choice;
+import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
 import raft.harness.workload.Workloads;
@@ -41,20 +38,15 @@ import raft.shell.subject.LabFiles;
 import raft.shell.subject.ProjectFile;
 import raft.shell.subject.SubjectOptions;
 import raft.shell.subject.SystemLoader;
-import raft.shell.view.TextLines;
-
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
@@ -79,8 +71,11 @@ import java.util.function.BooleanSupplier;
         })
 public final class TestCommand
         implements Callable<Integer>, InSession, HelpText.Grouped, ProjectFile.User {
+    private static final MaelstromOptions.Nodes USUAL_NODES =
+            new MaelstromOptions.Nodes(5, List.of());
+
     @Mixin SubjectOptions.All tested = new SubjectOptions.All();
-    @Mixin ProgramTest programs = new ProgramTest();
+    @Mixin ProgramTestOptions programs = new ProgramTestOptions();
     @Mixin LoadOptions load = new LoadOptions();
 
     @Option(
@@ -93,11 +88,10 @@ public final class TestCommand
 
     @Option(
             names = "--nodes",
-            defaultValue = "5",
             paramLabel = "N",
             converter = MaelstromOptions.Nodes.Reader.class,
             description = "cluster size, 1 to 9 (default: 5)")
-    MaelstromOptions.Nodes givenNodes = new MaelstromOptions.Nodes(5, List.of());
+    MaelstromOptions.@Nullable Nodes givenNodes;
 
     @Option(
             names = "--seed",
@@ -141,7 +135,7 @@ public final class TestCommand
 
     private @Nullable Session session;
     private String fromFile = "";
-    private int nodes;
+
     private boolean isLastTest;
     private volatile int status = ExitStatus.FAILURE;
 
@@ -161,13 +155,18 @@ public final class TestCommand
             tell(fromFile);
         }
         try {
-            Subject subject = settle();
-            Integer chapterStatus = programs.checksChapter() ? checkChapter() : null;
-            if (chapterStatus != null) {
-                return chapterStatus;
+            TestRequest request = request();
+            if (request.program() != null && programs.checksChapter()) {
+                Course.Failure failure = request.program().checkChapter(this::tell);
+                if (failure == null || failure.scenario() == null) {
+                    return failure == null ? ExitStatus.VALID : ExitStatus.VIOLATION;
+                }
+                // The run that failed is repeated, with a report.
+                tell("");
+                request = request.repeating(failure.scenario());
             }
             try (Stopping stop = new Stopping(session, () -> status)) {
-                runAll(subject, stop);
+                runAll(request, stop);
             }
         } catch (IOException e) {
             spec.commandLine().getErr().println("raft: " + e.getMessage());
@@ -176,28 +175,43 @@ public final class TestCommand
         return status;
     }
 
-    /** Checks the options, fills in defaults, and returns what is under test. */
-    Subject settle() {
+    /** Checks the options, and returns what they ask for. */
+    TestRequest request() {
         try {
             Subject subject = subject(tested.choice(programs.maelstrom.arguments));
-            programs.setSubject(subject);
-            nodes = programs.maelstrom.settleNodes(givenNodes);
-            if (!subject.nodes().isEmpty()) {
-                require(
-                        !spec.commandLine().getParseResult().hasMatchedOption("--nodes"),
-                        Subjects.FIXED_NODES);
-                nodes = subject.nodes().size();
+            ProgramTest program =
+                    subject instanceof Programs bin ? new ProgramTest(bin, programs) : null;
+            List<String> members = members(subject);
+            Asked asked = load.asked(programs.maelstrom, members.size());
+            if (program != null) {
+                asked =
+                        program.interpret(
+                                load.looksPrinted(seed) ? asked.inEarlierRelease() : asked);
             }
-            load.settle(programs, nodes);
-            if (programs.isGiven()) {
-                repeatScenario();
-            }
-            load.choose(subject.policy(), programs);
-            validate(subject);
-            return subject;
+            TestRequest request = new TestRequest(subject, program, members, asked, null);
+            Scenario replayed = program == null ? null : program.replay();
+            return validate(replayed == null ? request : request.repeating(replayed));
         } catch (IllegalArgumentException | IOException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private List<String> members(Subject subject) {
+        int count =
+                programs.maelstrom.settleNodes(Objects.requireNonNullElse(givenNodes, USUAL_NODES));
+        if (!subject.nodes().isEmpty()) {
+            require(givenNodes == null, Subjects.FIXED_NODES);
+
+            return subject.nodes();
+        }
+        if (programs.replay == null) {
+            requireSize(count);
+        }
+        return programs.maelstrom.nodes(count);
+    }
+
+    private void requireSize(int nodes) {
+        require(nodes >= 1 && nodes <= 9, "--nodes must be between 1 and 9, got " + nodes);
     }
 
     /** The help cannot help with a program that does not exist. */
@@ -211,10 +225,10 @@ public final class TestCommand
         }
     }
 
-    private void validate(Subject subject) {
-        require(nodes >= 1 && nodes <= 9, "--nodes must be between 1 and 9, got " + nodes);
-        var _ = Workloads.parse(load.workload);
-        Choice choice = subject.choice();
+    private TestRequest validate(TestRequest request) {
+        requireSize(request.members().size());
+        var _ = Workloads.parse(request.asked().workload());
+        Choice choice = request.subject().choice();
         require(
                 against == null
                         || (choice.run() == null
@@ -227,15 +241,17 @@ public final class TestCommand
         if (against != null) {
             var _ = Subjects.of(choice.against(against), LabFiles.HERE);
         }
-        require(programs.problem().isEmpty(), programs.problem());
-        String refusal = subject.whyNot(load.workload);
-        if (programs.isGiven() && !refusal.isEmpty()) {
+        String problem = programs.problem(request.program() != null);
+        require(problem.isEmpty(), problem);
+        String refusal = request.subject().whyNot(request.asked().workload());
+        if (request.program() != null && !refusal.isEmpty()) {
             throw new UsageException(refusal);
         }
         require(refusal.isEmpty(), refusal);
         require(testCount >= 1, "--test-count must be at least 1, got " + testCount);
         require(!checkTime.isZero(), "--check-timeout must be more than 0");
-        load.validate();
+        request.asked().check();
+        return request;
     }
 
     private void require(boolean holds, String words) {
@@ -244,37 +260,9 @@ public final class TestCommand
         }
     }
 
-    /** If this command repeats a scenario, copies the parameters from it. */
-    private void repeatScenario() throws IOException {
-        Scenario saved = programs.saved();
-        if (saved != null) {
-            nodes = saved.options().nodeCount();
-            seed =
-                    seed == null
-                            ? Seed.here(saved.options().seed())
-                            : new Seed(saved.options().seed(), seed.simulation());
-            load.repeat(saved);
-        }
-    }
-
-    /**
-     * Checks a chapter of the course. After a failure, prepares this command to repeat the run that
-     * failed, with a report.
-     *
-     * @return the exit status, or null if there is a run to repeat
-     */
-    private @Nullable Integer checkChapter() throws IOException, InterruptedException {
-        Course.Failure failure = programs.checkChapter(this::tell);
-        if (failure == null || failure.scenario() == null) {
-            return failure == null ? ExitStatus.VALID : ExitStatus.VIOLATION;
-        }
-        tell("");
-        repeatScenario();
-        return null;
-    }
-
     /** Runs the tests of {@code --test-count}, until one is not valid. */
-    private void runAll(Subject asked, Stopping stop) throws IOException, InterruptedException {
+    private void runAll(TestRequest request, Stopping stop)
+            throws IOException, InterruptedException {
         long firstSeed =
                 seed == null ? new SplittableRandom().nextLong(1, 1_000_000_000) : seed.number();
         for (int done = 0; done < testCount; done++) {
@@ -283,11 +271,10 @@ public final class TestCommand
             }
             isLastTest = done + 1 == testCount;
             status = ExitStatus.FAILURE;
-            long chosenSeed = firstSeed + done;
-            OneTest test = plan(asked, chosenSeed, stop::isRequested);
+            OneTest test = plan(request, firstSeed + done, stop::isRequested);
             Results results = run(test, stop);
             if (against != null && !stop.isRequested()) {
-                compare(test.subject.choice(), results, against, chosenSeed, stop);
+                compare(test, results, against, stop);
             }
             if (status != ExitStatus.VALID) {
                 return;
@@ -299,108 +286,93 @@ public final class TestCommand
         }
     }
 
-    /** Decides all about one test. */
-    OneTest plan(Subject asked, long chosenSeed, BooleanSupplier stopped)
+    /** Decides all about one test, and prints what is about to happen. */
+    OneTest plan(TestRequest given, long nextSeed, BooleanSupplier stopped)
             throws IOException, InterruptedException {
-        Subject subject = begin(asked, chosenSeed);
-        if (programs.search(chosenSeed, nodes, load.workload, stopped, this::tell)) {
-            repeatScenario();
-            load.choose(subject.policy(), programs);
-        }
-        Scenario saved = programs.saved();
-        return new OneTest(
-                subject,
-                members(subject),
-                load,
-                programs,
-                saved == null ? chosenSeed : saved.options().seed());
-    }
-
-    private List<String> members(Subject subject) {
-        return subject.nodes().isEmpty() ? programs.nodes(nodes) : subject.nodes();
-    }
-
-    /** Decides where the nodes run, and prints what is about to happen. */
-    private Subject begin(Subject asked, long chosenSeed) throws IOException, InterruptedException {
-        EngineException problem =
-                asked.choice().leavesClusterOpen() ? ClusterKind.engineProblem() : null;
-        Subject subject =
+        Choice choice = given.subject().choice();
+        EngineException problem = choice.leavesClusterOpen() ? ClusterKind.engineProblem() : null;
+        TestRequest request =
                 problem == null
-                        ? asked
-                        : SubjectOptions.subject(
-                                asked.choice().withCluster(ClusterKind.SIM.toString()));
+                        ? given
+                        : given.with(
+                                SubjectOptions.subject(
+                                        choice.withCluster(ClusterKind.SIM.toString())));
         String reason =
                 problem == null ? "" : " (" + ClusterKind.whySimulated(problem, this::tell) + ")";
-        subject.prepare(members(subject));
-        load.choose(subject.policy(), programs);
-        tell(
-                subject.words(members(subject))
-                        + reason
-                        + (programs.isGiven()
-                                ? ""
-                                : ", workload "
-                                        + load.workload
-                                        + ", faults "
-                                        + (load.plan == null
-                                                ? load.faults.replace(FaultChoice.OPTIONAL, "")
-                                                : "from " + load.plan)
-                                        + ", seed "
-                                        + chosenSeed));
-        return subject;
+        Subject subject = request.subject();
+        subject.prepare(request.members());
+        String cluster = subject.words(request.members()) + reason;
+        ProgramTest program = request.program();
+        if (program != null) {
+            tell(cluster);
+            Scenario failed =
+                    program.search(
+                            nextSeed,
+                            request.members().size(),
+                            request.asked().workload(),
+                            stopped,
+                            this::tell);
+            request = failed == null ? request : request.repeating(failed);
+        }
+        Settings settings = settings(request, nextSeed);
+        if (program == null) {
+            tell(cluster + ", " + TestOutput.summary(settings));
+        } else if (settings.hasEarlierFaults()) {
+            tell(
+                    "this looks like a command that an earlier release printed, so it gets that"
+                            + " release's faults: "
+                            + settings.faults().names()
+                            + "; choose others with --faults");
+        }
+        return new OneTest(request, settings);
+    }
+
+    private Settings settings(TestRequest request, long nextSeed) {
+        Scenario repeated = request.repeated();
+        try {
+            return Settings.of(
+                    request.askedWithPlan(),
+                    request.subject().policy(),
+                    request.members(),
+                    repeated == null ? nextSeed : repeated.options().seed());
+        } catch (IOException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** Repeats a run with another system or image, and prints both results in one table. */
-    private void compare(Choice choice, Results first, String other, long chosenSeed, Stopping stop)
+    private void compare(OneTest test, Results first, String other, Stopping stop)
             throws IOException, InterruptedException {
-        Path givenPlan = load.plan;
-        load.plan = Path.of(first.run()).resolve("plan.json");
-        Results second =
-                run(
-                        plan(
-                                SubjectOptions.subject(choice.against(other)),
-                                chosenSeed,
-                                stop::isRequested),
-                        stop);
-        load.plan = givenPlan;
+        Choice choice = test.request.subject().choice();
+        TestRequest again =
+                test.request
+                        .with(SubjectOptions.subject(choice.against(other)))
+                        .withPlanFile(Path.of(first.run()).resolve("plan.json"));
+        Results second = run(plan(again, test.settings.seed(), stop::isRequested), stop);
         status = ExitStatus.of(Comparison.worse(first, second).verdict());
-        if (output == OutputForm.TEXT) {
-            PrintWriter out = spec.commandLine().getOut();
-            out.println();
-            Comparison.lines(
-                            String.valueOf(
-                                    choice.image() == null ? choice.system() : choice.image()),
-                            first,
-                            other,
-                            second)
-                    .forEach(out::println);
-            out.flush();
-        }
+        printer()
+                .compare(
+                        String.valueOf(choice.image() == null ? choice.system() : choice.image()),
+                        first,
+                        other,
+                        second);
     }
 
     /** Runs the test once. Prints and returns its results. */
     private Results run(OneTest test, Stopping stop) throws IOException, InterruptedException {
-        Subject subject = test.subject;
-        long chosenSeed = test.seed;
         Path root = store == null ? Home.histories(session) : store;
+        // Only a long storm that the user has not asked for by name leaves room for more clusters.
+        boolean leavesRoom =
+                test.settings.isUnaskedStorm() && test.settings.time().toSeconds() >= 30;
         Results results =
-                !load.leavesRoomBeside() || testCount > 1
+                !leavesRoom || testCount > 1
                         ? test.run(root, checkTime, this::tell, stop, () -> false)
                         : runBesideOthers(test, root, stop);
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
         status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
-        print(results, test.reached());
-        if (status == ExitStatus.VALID && subject.isVirtual()) {
-            RepeatedRun.Finding finding =
-                    programs.replay != null
-                            ? RepeatedRun.ofScenario(programs.replay, subject, programs)
-                            : seed != null && seed.number() == chosenSeed
-                                    ? RepeatedRun.ofSeed(
-                                            seed,
-                                            Path.of(results.run()),
-                                            subject,
-                                            programs,
-                                            load.looksPrinted())
-                                    : RepeatedRun.Finding.NONE;
+        printer().print(test, results, status, isLastTest);
+        if (status == ExitStatus.VALID && test.request.subject().isVirtual()) {
+            RepeatedRun.Finding finding = judgeRepetition(test, Path.of(results.run()));
             if (!finding.note().isEmpty()) {
                 tell(finding.note());
             }
@@ -409,11 +381,19 @@ public final class TestCommand
         return results;
     }
 
+    private RepeatedRun.Finding judgeRepetition(OneTest test, Path run) throws IOException {
+        Subject subject = test.request.subject();
+        if (programs.replay != null) {
+            return RepeatedRun.ofScenario(programs.replay, subject);
+        }
+        return seed != null && seed.number() == test.settings.seed()
+                ? RepeatedRun.ofSeed(seed, run, subject, load.looksPrinted(seed))
+                : RepeatedRun.Finding.NONE;
+    }
+
     private Results runBesideOthers(OneTest first, Path root, Stopping stop)
             throws IOException, InterruptedException {
-        boolean keepsSize =
-                spec.commandLine().getParseResult().hasMatchedOption("--nodes")
-                        || programs.maelstrom.nodeCount != null;
+        boolean keepsSize = givenNodes != null || programs.maelstrom.nodeCount != null;
         SideBySide.Ending ending =
                 SideBySide.run(
                         (number, isOver) ->
@@ -433,39 +413,12 @@ public final class TestCommand
         return ending.results();
     }
 
-    private void print(Results results, @Nullable Set<Hard> reached) {
-        PrintWriter out = spec.commandLine().getOut();
-        if (output == OutputForm.JSON) {
-            ObjectNode json = JsonMapper.shared().valueToTree(results);
-            out.println(
-                    programs.searchedSeeds() == 0
-                            ? json
-                            : json.put("searchedSeeds", programs.searchedSeeds()));
-        } else {
-            Summary.lines(results).forEach(line -> say(out, line));
-            Path run = Path.of(results.run());
-            if (status == ExitStatus.VIOLATION) {
-                if (programs.isGiven()) {
-                    programs.again(run.resolve(ScenarioFile.NAME)).forEach(out::println);
-                }
-                out.println("To explain: " + ShellWords.lab("why ") + ShortPath.argument(run));
-            }
-            if (status == ExitStatus.VALID && reached != null && !results.faults().isEmpty()) {
-                Hard.lines(reached).forEach(line -> say(out, line));
-            }
-            String more =
-                    status == ExitStatus.VALID && isLastTest
-                            ? programs.searchMore(load.workload, nodes, results)
-                            : "";
-            if (!more.isEmpty()) {
-                out.println(more);
-            }
-        }
-        out.flush();
+    private void tell(String line) {
+        printer().tell(line);
     }
 
-    private void tell(String line) {
-        say(spec.commandLine().getErr(), line);
+    private TestOutput printer() {
+        return new TestOutput(spec.commandLine(), session, output);
     }
 
     /** Adds the names of all faults to a command's help. */
@@ -474,21 +427,6 @@ public final class TestCommand
         List<String> lines = new ArrayList<>(HelpTopics.faults());
         lines.addAll(List.of(footer));
         command.getCommandSpec().usageMessage().footer(lines.toArray(String[]::new));
-    }
-
-    /**
-     * Prints a line. On a terminal, a long line is broken between words. A line with a path stays
-     * whole, so that the user can copy it.
-     */
-    private void say(PrintWriter to, String line) {
-        boolean terminal = Integer.getInteger("raft.terminal.columns") != null;
-        if (session == null || !terminal || line.contains("/")) {
-            to.println(line);
-        } else {
-            String indent = line.substring(0, line.length() - line.stripLeading().length());
-            TextLines.wrap(indent, line, session.columns()).forEach(to::println);
-        }
-        to.flush();
     }
 
     @Override

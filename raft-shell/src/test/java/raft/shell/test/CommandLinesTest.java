@@ -8,7 +8,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 import raft.harness.files.ShellWords;
-import raft.harness.subject.Subject;
+import raft.harness.run.Parameters;
 import raft.shell.GoldenFile;
 import raft.shell.live.UsageException;
 
@@ -85,10 +85,10 @@ final class CommandLinesTest {
         CommandLine line = new CommandLine(command).setErr(new PrintWriter(Writer.nullWriter()));
         try {
             line.parseArgs(ShellWords.split(arguments).toArray(String[]::new));
-            Subject subject = command.settle();
+            OneTest test = command.plan(command.request(), SEED, () -> false);
             ObjectNode json =
                     JsonMapper.shared()
-                            .valueToTree(command.plan(subject, SEED, () -> false).parameters());
+                            .valueToTree(Parameters.ofTest(test.origin(), test.settings));
             String repeat = json.path("repeat").asString();
             json.remove(List.of("run", "versions", "source", "repeat"));
             return json + "\n" + repeat;

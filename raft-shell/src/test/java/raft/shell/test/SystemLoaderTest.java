@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
-import picocli.CommandLine;
 
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
@@ -74,36 +70,6 @@ final class SystemLoaderTest {
         Path services = Files.createDirectories(folder.resolve("META-INF/services"));
         Files.writeString(services.resolve(SystemUnderTest.class.getName()), className);
         return folder.toString();
-    }
-
-    @Test
-    void storeWithoutADiskIsNotKilledByDefault() {
-        assertThat(settled("--system hazelcast").load.faults).isEqualTo("partition,pause,clock?");
-        assertThat(settled("--system etcd").load.faults).contains("kill");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "--system etcd, 100, 20",
-        "--image mine, 100, 20",
-        "--system etcd --faults kill, 100, 20",
-        "--system etcd --rate 200, 200, 20",
-        "--system etcd --concurrency 10, 100, 10",
-        "--system etcd --faults none, 200, 10",
-        "--faults kill, 200, 10"
-    })
-    void otherStoresWithFaultsGetFewerRequestsFromMoreClients(
-            String options, double rate, int clients) {
-        TestCommand command = settled(options);
-        assertThat(command.load.rate).isEqualTo(rate);
-        assertThat(command.load.concurrency).isEqualTo(clients);
-    }
-
-    private static TestCommand settled(String options) {
-        TestCommand command = new TestCommand();
-        new CommandLine(command).parseArgs(options.split(" "));
-        command.settle();
-        return command;
     }
 
     @Test

@@ -1,0 +1,64 @@
+package raft.shell.test;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import raft.harness.plan.Chapter;
+import raft.shell.command.DurationOption;
+
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** The options of {@code test} that need {@code --bin}. */
+final class ProgramTestOptions {
+    @Mixin MaelstromOptions maelstrom = new MaelstromOptions();
+
+    @Option(
+            names = "--replay",
+            paramLabel = "FILE",
+            description = "with --bin: repeat a run from its scenario.json")
+    @Nullable Path replay;
+
+    @Option(
+            names = "--chapter",
+            paramLabel = "1-7",
+            description =
+                    "with --bin: check your program against a chapter of the course (docs/course)")
+    @Nullable Integer chapter;
+
+    @Option(
+            names = "--search",
+            paramLabel = "DURATION",
+            converter = DurationOption.class,
+            description =
+                    "with --bin in virtual time: first try short runs of many seeds for this long,"
+                            + " and show the first that fails")
+    @Nullable Duration search;
+
+    /** Returns what is wrong with the options, or "". */
+    String problem(boolean hasProgram) {
+        if (search != null
+                && (!hasProgram || search.isZero() || replay != null || chapter != null)) {
+            return "--search needs --bin and a time above 0, and cannot be used with --replay or"
+                    + " --chapter";
+        }
+        if (!hasProgram) {
+            return !maelstrom.arguments.isEmpty()
+                    ? "unexpected argument '" + maelstrom.arguments.getFirst() + "'"
+                    : maelstrom.isGiven() || replay != null || chapter != null
+                            ? "--replay, --chapter and the options of Maelstrom need --bin PROGRAM"
+                            : "";
+        }
+        if (chapter != null && (chapter < 1 || chapter > Chapter.values().length)) {
+            return "--chapter must be between 1 and " + Chapter.values().length;
+        }
+        return maelstrom.problem();
+    }
+
+    /** Returns whether to check a chapter of the course. */
+    boolean checksChapter() {
+        return chapter != null && replay == null;
+    }
+}

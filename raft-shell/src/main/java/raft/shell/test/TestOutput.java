@@ -1,0 +1,106 @@
+package raft.shell.test;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine;
+
+import raft.harness.faults.FaultChoice;
+import raft.harness.files.ShellWords;
+import raft.harness.judge.Hard;
+import raft.harness.plan.Settings;
+import raft.harness.report.Comparison;
+import raft.harness.report.Results;
+import raft.harness.report.ShortPath;
+import raft.harness.report.Summary;
+import raft.harness.search.ScenarioFile;
+import raft.shell.command.ExitStatus;
+import raft.shell.command.OutputForm;
+import raft.shell.live.Session;
+import raft.shell.view.TextLines;
+
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Set;
+
+/** What {@code ./raft test} prints: results on standard output, and all else on standard error. */
+record TestOutput(CommandLine command, @Nullable Session session, OutputForm form) {
+    void tell(String line) {
+        say(command.getErr(), line);
+    }
+
+    static String summary(Settings settings) {
+        Path plan = settings.asked().faults().planFile();
+        String faults =
+                plan == null
+                        ? settings.faults().names().replace(FaultChoice.OPTIONAL, "")
+                        : "from " + plan;
+        return "workload "
+                + settings.load().workload()
+                + ", faults "
+                + faults
+                + ", seed "
+                + settings.seed();
+    }
+
+    /**
+     * @param status the exit status that the run leads to
+     */
+    void print(OneTest test, Results results, int status, boolean isLastTest) {
+        PrintWriter out = command.getOut();
+        ProgramTest program = test.request.program();
+        if (form == OutputForm.JSON) {
+            ObjectNode json = JsonMapper.shared().valueToTree(results);
+            long searched = program == null ? 0 : program.searchedSeeds();
+            out.println(searched == 0 ? json : json.put("searchedSeeds", searched));
+        } else {
+            Summary.lines(results).forEach(line -> say(out, line));
+            ProgramAdvice advice =
+                    program == null ? null : new ProgramAdvice(program.tested, test.settings);
+            Path run = Path.of(results.run());
+            if (status == ExitStatus.VIOLATION) {
+                if (advice != null) {
+                    advice.again(run.resolve(ScenarioFile.NAME)).forEach(out::println);
+                }
+                out.println("To explain: " + ShellWords.lab("why ") + ShortPath.argument(run));
+            }
+            Set<Hard> reached = test.reached();
+            if (status == ExitStatus.VALID && reached != null && !results.faults().isEmpty()) {
+                Hard.lines(reached).forEach(line -> say(out, line));
+            }
+            String more =
+                    status == ExitStatus.VALID && isLastTest && advice != null
+                            ? advice.searchMore(results)
+                            : "";
+            if (!more.isEmpty()) {
+                out.println(more);
+            }
+        }
+        out.flush();
+    }
+
+    /** Prints the results of two systems or images in one table. */
+    void compare(String one, Results first, String other, Results second) {
+        if (form == OutputForm.TEXT) {
+            Comparison.lines(one, first, other, second).forEach(command.getOut()::println);
+            command.getOut().flush();
+        }
+    }
+
+    /**
+     * Prints a line. On a terminal, a long line is broken between words. A line with a path stays
+     * whole, so that the user can copy it.
+     */
+    private void say(PrintWriter to, String line) {
+        boolean terminal = Integer.getInteger("raft.terminal.columns") != null;
+        if (session == null || !terminal || line.contains("/")) {
+            to.println(line);
+        } else {
+            String indent = line.substring(0, line.length() - line.stripLeading().length());
+            TextLines.wrap(indent, line, session.columns()).forEach(to::println);
+        }
+        to.flush();
+    }
+}
