@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -75,6 +76,17 @@ socketserver.ThreadingTCPServer(("localhost", 80), Lines).serve_forever()
 """
 import raftlab
 raftlab.serve(read=lambda node, key: node.ask(key), write=lambda node, key, value: node.ask(key + " " + value))
+""";
+
+    /** In the first run, the writes that measure the cluster's pace are slow. */
+    private static final String SLOW_AT_FIRST =
+"""
+import glob, raftlab, time
+def write(node, key, value):
+    if int(key) >= 2_000_000 and len(glob.glob("RUNS/register/2*")) == 1:
+        time.sleep(0.8)
+    node.ask(key + " " + value)
+raftlab.serve(read=lambda node, key: node.ask(key), write=write)
 """;
 
     @TempDir private Path folder;
@@ -157,6 +169,38 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=lambda node, key, valu
     void storeThatSyncsSurvivesAPowerLoss() throws IOException {
         Commands.Ended test = losePower("os.fsync(log.fileno())");
         assertThat(test.status()).as("%s", test).isZero();
+    }
+
+    @Test
+    void secondTestDoesNotInheritWhatTheFirstAdapted() throws IOException {
+        Path project = Files.createDirectory(folder.resolve("project"));
+        Files.writeString(project.resolve("store.py"), LOGGING_STORE.replace("SAVE", "pass"));
+        Files.writeString(
+                project.resolve("client.py"),
+                SLOW_AT_FIRST.replace("RUNS", folder.resolve("runs").toString()));
+
+        Commands.Ended test =
+                test(
+                        "--nodes 1 --faults none --time-limit 2s --rate 20 --concurrency 1 --seed 1"
+                            + " --test-count 2 --no-self-test --workload register:cas=off --port 80"
+                            + " --workdir "
+                                + project,
+                        "--run",
+                        "python3 store.py",
+                        "--client",
+                        "python3 " + project.resolve("client.py"));
+
+        List<Long> timeouts = new ArrayList<>();
+        for (String results : test.out().lines().toList()) {
+            Path run = Path.of(JsonMapper.shared().readTree(results).get("run").asString());
+            timeouts.add(
+                    JsonMapper.shared()
+                            .readTree(run.resolve("test.json"))
+                            .get("operationTimeoutMillis")
+                            .asLong());
+        }
+        assertThat(timeouts).as("%s", test).hasSize(2);
+        assertThat(timeouts.getFirst()).isGreaterThan(3_000).isGreaterThan(timeouts.getLast());
     }
 
     @Test
