@@ -142,6 +142,10 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=write)
                 .isEqualTo("violation");
     }
 
+    /**
+     * A lost write shows only if no later write covers it. With this seed, four keys are written in
+     * the first half second and never again.
+     */
     private Commands.Ended losePower(String store) throws IOException {
         assumeTrue(
                 System.getProperty("user.name").equals("root"),
@@ -151,7 +155,7 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=write)
         Files.writeString(project.resolve("client.py"), LINE_CLIENT);
         return test(
                 "--nodes 1 --faults disk-lost-writes --time-limit 4s --rate 20 --concurrency 1"
-                        + " --workload register:cas=off,keys=20 --port 80 --workdir "
+                        + " --workload register:cas=off,keys=100 --seed 3 --port 80 --workdir "
                         + project,
                 "--run",
                 "python3 store.py",
