@@ -15,7 +15,7 @@ import raft.harness.search.Showed;
 import raft.harness.sim.SimRun;
 import raft.harness.sim.program.ProgramRuns;
 import raft.shell.live.Session;
-import raft.shell.test.ProgramOptions;
+import raft.shell.subject.ProgramOptions;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -16,6 +16,7 @@ import raft.harness.plan.SimOptions;
 import raft.harness.workload.Workloads;
 import raft.shell.command.DurationOption;
 import raft.shell.live.UsageException;
+import raft.shell.subject.ProgramOptions;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -153,14 +154,10 @@ final class MaelstromOptions {
         return "";
     }
 
-    /** Returns this lab's name for a workload. */
-    static String workload(String name) {
-        return name.equals("lin-kv") ? "register" : name;
-    }
-
     /** Returns the workload with the options about keys, or null if the user has fixed neither. */
     @Nullable String workloadOf(@Nullable String given) {
-        String workload = withKeys(given == null ? Scenario.REGISTER : workload(given));
+        String workload =
+                withKeys(given == null ? Scenario.REGISTER : ProgramOptions.ownName(given));
         return given == null && workload.equals(Scenario.REGISTER) ? null : workload;
     }
 

@@ -25,6 +25,7 @@ import raft.harness.workload.Workloads;
 import raft.shell.command.Candidates;
 import raft.shell.command.ClusterKind;
 import raft.shell.command.DurationOption;
+import raft.shell.subject.ProgramOptions;
 import raft.shell.subject.SubjectOptions;
 
 import java.io.IOException;
@@ -228,7 +229,7 @@ final class MatrixOptions {
                     : Workloads.names();
         }
         return workloads(String.join(",", workloadLists)).stream()
-                .map(MaelstromOptions::workload)
+                .map(ProgramOptions::ownName)
                 .toList();
     }
 

@@ -52,6 +52,7 @@ import raft.shell.command.SecondsOption;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.subject.LabFiles;
+import raft.shell.subject.ProgramOptions;
 import raft.shell.timetravel.StoryView;
 import raft.shell.view.TextLines;
 

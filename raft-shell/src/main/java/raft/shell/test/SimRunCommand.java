@@ -37,6 +37,7 @@ import raft.shell.command.OwnPrograms;
 import raft.shell.command.ProgressLine;
 import raft.shell.command.SecondsOption;
 import raft.shell.live.Session;
+import raft.shell.subject.ProgramOptions;
 import raft.shell.subject.ProjectFile;
 import raft.shell.view.TextLines;
 

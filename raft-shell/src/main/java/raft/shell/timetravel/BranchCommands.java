@@ -16,7 +16,7 @@ import raft.harness.sim.travel.JourneyFile;
 import raft.harness.sim.travel.Moment;
 import raft.harness.sim.travel.Travel;
 import raft.shell.live.Session;
-import raft.shell.test.ProgramOptions;
+import raft.shell.subject.ProgramOptions;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -40,7 +40,7 @@ import raft.shell.live.LiveCluster;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.subject.LabFiles;
-import raft.shell.test.ProgramOptions;
+import raft.shell.subject.ProgramOptions;
 import raft.shell.test.SimCommand;
 import raft.shell.view.Paint;
 import raft.shell.view.TextLines;

@@ -1,4 +1,4 @@
-package raft.shell.test;
+package raft.shell.subject;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,6 @@ import raft.harness.sim.program.ProgramRuns;
 import raft.harness.subject.Programs;
 import raft.shell.command.Consent;
 import raft.shell.live.UsageException;
-import raft.shell.subject.SubjectOptions;
 
 import tools.jackson.databind.JsonNode;
 
@@ -65,11 +64,16 @@ public final class ProgramOptions {
      * @throws UsageException if programs cannot run this workload
      */
     public String workload(@Nullable String given) {
-        String workload = given == null ? "register" : MaelstromOptions.workload(given);
+        String workload = given == null ? "register" : ownName(given);
         if (!Programs.refusal(workload).isEmpty()) {
             throw new UsageException(Programs.refusal(workload));
         }
         return workload;
+    }
+
+    /** Returns this lab's name for a workload of Maelstrom. */
+    public static String ownName(String workload) {
+        return workload.equals("lin-kv") ? "register" : workload;
     }
 
     /** Returns this option together with the value of --bug. */
