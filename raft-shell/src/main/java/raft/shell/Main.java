@@ -18,6 +18,7 @@ import raft.shell.command.Home;
 import raft.shell.command.InSession;
 import raft.shell.command.OwnProcess;
 import raft.shell.command.SafeOutput;
+import raft.shell.command.ShortHelp;
 import raft.shell.drive.ClientCommand;
 import raft.shell.history.CheckCommand;
 import raft.shell.history.HistoryCommand;
@@ -57,7 +58,7 @@ import java.util.function.IntSupplier;
         footer = {
             "",
             "Exit status: 0 valid, 1 violation, 2 unknown, 254 bad usage, 255 lab error",
-            "'raft COMMAND --help' shows options and examples. New here? Run 'raft test'."
+            "'raft COMMAND -h' shows the usual options, --help all. New? Run 'raft test'."
         })
 public final class Main implements Runnable {
     /** All commands of {@code ./raft}. */
@@ -258,6 +259,7 @@ public final class Main implements Runnable {
         enterMixins(commandLine, session);
         commandLine.setHelpFactory(HelpText::new);
         commandLine.setHelpSectionKeys(HelpText.SECTIONS);
+        commandLine.setExecutionStrategy(ShortHelp::execute);
         // Wrap error messages only for people. A script expects each message on one line.
         boolean terminal = isTerminal("err");
         return withRules(

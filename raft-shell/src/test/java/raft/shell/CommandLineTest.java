@@ -99,8 +99,20 @@ final class CommandLineTest {
     }
 
     @Test
-    void everyOptionOfTestIsInAGroupOfItsHelp() {
-        execute("test", "--help");
+    void shortHelpOfTestNamesEveryWayAndTheFullHelp() {
+        assertThat(execute("test", "-h")).isZero();
+        assertThat(out.toString())
+                .contains("--bin ", "--run ", "--compose ", "--image ", "--system ", "--faults ")
+                .contains("your node with real sockets\n", "'raft test --help'")
+                .doesNotContain("--http-read");
+        assertThat(out.toString().lines()).hasSizeLessThanOrEqualTo(24);
+        assertThat(err.toString()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"test --help", "help test"})
+    void everyOptionOfTestIsInAGroupOfItsHelp(String line) {
+        execute(line.split(" "));
         Main.commandLine().getSubcommands().get("test").getCommandSpec().options().stream()
                 .filter(option -> !option.hidden() && !option.usageHelp() && !option.versionHelp())
                 .forEach(option -> assertThat(out.toString()).contains(option.longestName() + " "));

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -117,6 +118,38 @@ final class CommandTreeTest {
         String help = new CommandLine(spec).getUsageMessage(CommandLine.Help.Ansi.OFF);
         assertThat(help).as(help).containsPattern("Examples?:");
         assertThat(help.lines()).allMatch(line -> line.length() <= 100);
+    }
+
+    /** The help of "disk" and "faults" is mostly a list of faults, which must be complete. */
+    static List<String> commandsWithShortHelp() {
+        return commands().stream().filter(path -> !path.matches("disk|faults")).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("commandsWithShortHelp")
+    void shortHelpFitsAScreen(String path) {
+        assertShortHelpFits(
+                Verbs.commandLine(new Session(folder, line -> {}), path.split(" ")[0]), path);
+    }
+
+    /** The shell replaces or lacks these commands. */
+    @ParameterizedTest
+    @ValueSource(strings = {"why", "shell"})
+    void shortHelpFitsAScreenOutsideTheShell(String name) {
+        assertShortHelpFits(
+                Main.commandLine(new Session(folder, line -> {}), new String[] {name}), name);
+    }
+
+    private static void assertShortHelpFits(CommandLine tree, String path) {
+        StringWriter said = new StringWriter();
+
+        int status = tree.setOut(new PrintWriter(said)).execute((path + " -h").split(" "));
+
+        assertThat(status).isZero();
+        assertThat(said.toString()).contains("Usage:");
+        assertThat(said.toString().lines())
+                .hasSizeLessThanOrEqualTo(24)
+                .allMatch(line -> line.length() <= 80);
     }
 
     /**

@@ -1,7 +1,6 @@
 package raft.shell.command;
 
 import picocli.CommandLine.Help;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -16,7 +15,8 @@ import java.util.Map;
 /**
  * Layout of all help texts: options and arguments in one column, their meaning in the next.
  *
- * <p>{@code --help} and {@code --version} work everywhere and are not listed.
+ * <p>{@code --help} and {@code --version} work everywhere and are not listed. {@link ShortHelp}
+ * answers {@code -h}.
  */
 public final class HelpText extends Help {
     /** The parts of a help text, in this order. */
@@ -71,7 +71,7 @@ public final class HelpText extends Help {
         List<String> lines = new ArrayList<>();
         for (PositionalParamSpec one : commandSpec().positionalParameters()) {
             if (!one.hidden() && one.description().length > 0) {
-                add("      " + one.paramLabel(), one, lines);
+                add("      " + one.paramLabel(), String.join(" ", one.description()), lines);
             }
         }
         return text(lines);
@@ -115,6 +115,10 @@ public final class HelpText extends Help {
     }
 
     private static void add(OptionSpec option, List<String> lines) {
+        add(option, String.join(" ", option.description()), lines);
+    }
+
+    static void add(OptionSpec option, String words, List<String> lines) {
         if (option.hidden() || option.usageHelp() || option.versionHelp()) {
             return;
         }
@@ -124,11 +128,10 @@ public final class HelpText extends Help {
         if (option.longestName().length() > 2) {
             label += (hasBrief ? ", " : "  ") + option.longestName();
         }
-        add(label + (option.arity().max() > 0 ? " " + option.paramLabel() : ""), option, lines);
+        add(label + (option.arity().max() > 0 ? " " + option.paramLabel() : ""), words, lines);
     }
 
-    private static void add(String label, ArgSpec argument, List<String> lines) {
-        String words = String.join(" ", argument.description());
+    private static void add(String label, String words, List<String> lines) {
         String before = label;
         if (label.length() > LABEL_MAX) {
             if (label.length() + 2 + words.length() <= WIDTH) {

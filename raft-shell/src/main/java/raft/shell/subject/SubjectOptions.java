@@ -133,7 +133,7 @@ public class SubjectOptions {
             names = "--startup",
             paramLabel = "DURATION",
             converter = DurationOption.class,
-            description = "how long a node may take to start (default: 60s)")
+            description = "how long a node may take to start (default: 60s; with --run: 2m)")
     @Nullable Duration startup;
 
     @Option(
@@ -179,8 +179,8 @@ public class SubjectOptions {
                 names = "--image",
                 paramLabel = "IMAGE",
                 description =
-                        "your node as a container image; it must speak raft-node/PROTOCOL.md, or"
-                                + " run the command of --run")
+                        "your node as a container image that speaks raft-node/PROTOCOL.md; with"
+                                + " --run: the image in which the command runs")
         @Nullable String image;
 
         @Option(
