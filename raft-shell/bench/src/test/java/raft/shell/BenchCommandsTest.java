@@ -136,6 +136,6 @@ final class BenchCommandsTest {
     @CsvSource({"., is a folder", "missing, is not an executable file"})
     void porcupineMustBeAProgram(String name, String expected) {
         assertThat(compareWith(folder.resolve(name))).isEqualTo(254);
-        assertThat(err.toString()).hasLineCount(1).contains(expected, "docs/benchmarks.md");
+        assertThat(err.toString()).hasLineCount(1).contains(expected, "docs/porcupine-program.md");
     }
 }

@@ -145,7 +145,7 @@ public final class CheckerBench implements Callable<Integer> {
             paramLabel = "PROGRAM",
             description =
                     "program that checks histories with Porcupine, to compare it with our checker;"
-                            + " see docs/benchmarks.md (default: $PORCUPINE)",
+                            + " see docs/porcupine-program.md (default: $PORCUPINE)",
             defaultValue = "${env:PORCUPINE}")
     private @Nullable Path porcupine;
 
@@ -215,8 +215,8 @@ public final class CheckerBench implements Callable<Integer> {
                             + (Files.isDirectory(program)
                                     ? "' is a folder"
                                     : "' is not an executable file")
-                            + "; build the program that docs/benchmarks.md describes, and name it"
-                            + " in --porcupine or $PORCUPINE");
+                            + "; build the program that docs/porcupine-program.md describes, and"
+                            + " name it in --porcupine or $PORCUPINE");
         }
     }
 

@@ -119,6 +119,8 @@ public final class NodeBench implements Callable<Integer> {
             description = "number of leaders to kill for '--part elections' (default: 100)")
     private int kills = 100;
 
+    // On two cores, a young generation of 16 MiB gave a better p99 than 32 MiB, and more writes per
+    // second than 8 MiB. G1 and ZGC were not better.
     @Option(
             names = "--node-java",
             paramLabel = "OPTIONS",

@@ -31,8 +31,8 @@ import java.util.regex.Pattern;
 
 /**
  * Checks the same generated histories with our checker and with Porcupine. Both get the same
- * timeout. The user provides the program that calls Porcupine; docs/benchmarks.md says what it
- * reads and prints.
+ * timeout. The user provides the program that calls Porcupine; docs/porcupine-program.md says what
+ * it reads and prints.
  */
 final class PorcupineBench {
     private static final List<String> MODELS =
@@ -252,7 +252,7 @@ final class PorcupineBench {
 
     private UsageException misbehaved(String how) {
         return new UsageException(
-                "'" + program + "' " + how + "; docs/benchmarks.md says what it must do");
+                "'" + program + "' " + how + "; docs/porcupine-program.md says what it must do");
     }
 
     private static History one(String model, String... functions) {
