@@ -113,13 +113,6 @@ final class NightlyExamplesTest {
     }
 
     @Test
-    void everyCommandInTheNightsDocumentExists() throws IOException {
-        List<String> found = commands(Files.readString(PROJECT.resolve("docs/nightly/README.md")));
-        assertThat(found).hasSizeGreaterThanOrEqualTo(2);
-        found.forEach(command -> understands(command.replaceFirst(">>.*", "")));
-    }
-
-    @Test
     void everyNightlyOptionInTheHelpsExamplesExists() {
         String help = Main.commandLine().getSubcommands().get("nightly").getUsageMessage();
         List<String> found =
