@@ -119,7 +119,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
             paramLabel = "BUG",
             completionCandidates = Candidates.Bugs.class,
             description =
-                    "planted bug that the lab must find first, as a self-test;"
+                    "planted bug that the lab must find first;"
                             + " 'none' skips this (default: L1 in Docker, C6 in the simulation)")
     private String canary = "auto";
 
@@ -321,7 +321,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
      * finds within seconds.
      */
     private List<NightOptions.Canary> canary(String kind) {
-        // A subject without containers must not need Docker for the self-test.
+        // A subject without containers must not need Docker for the canary.
         String cluster = kind.equals("docker") ? kind : "sim";
         if (canary.equals("none")) {
             return List.of();

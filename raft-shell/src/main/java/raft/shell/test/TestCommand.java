@@ -433,7 +433,7 @@ public final class TestCommand
     public Map<String, List<String>> groups() {
         Map<String, List<String>> groups = new LinkedHashMap<>();
         groups.put(
-                "What to test (default: our own node)",
+                "What to test (default: our own node; README.md compares the ways)",
                 List.of(
                         "--bin",
                         "--run",
