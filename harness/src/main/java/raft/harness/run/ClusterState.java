@@ -21,12 +21,15 @@ import java.util.TreeMap;
 
 /**
  * What is known about the cluster during a run: the leader, the nodes that are away (down, frozen,
- * removed or cut off), and the nodes that have not caught up. The {@link Interpreter} tells this
- * class what it learns, and asks it whether a fault's trigger has fired.
+ * removed or cut off), and the nodes that have not caught up. The parts of the {@link Interpreter}
+ * tell this class what they learn, and ask it whether a fault's trigger has fired.
  */
 final class ClusterState {
     /** How long a cluster must work before it counts as recovered. */
     private static final long REST_NANOS = 200_000_000;
+
+    /** A cluster that should recover counts as stuck only after this many unsuccessful writes. */
+    private static final long VAIN_WRITES_MIN = 20;
 
     private final List<String> members;
     private final Map<Long, Long> endedNanos = new HashMap<>();
@@ -39,6 +42,13 @@ final class ClusterState {
     private long newestCommitIndex;
     private List<String> voters;
     private long acknowledgedCount;
+    private long firstLeaderMillis;
+
+    /** When the cluster began to recover; -1 if it has decided a write since then. */
+    private long recoveringSinceNanos = -1;
+
+    /** Number of writes that ended since {@link #recoveringSinceNanos}. */
+    private long vainWriteCount;
 
     /** The last known commit index of each node. */
     private final Map<String, Long> commitIndexes = new HashMap<>();
@@ -92,6 +102,25 @@ final class ClusterState {
     /** Returns whether the terms are only the lab's own count of leaders. */
     boolean countsTerms() {
         return countsTerms;
+    }
+
+    /** Returns when a leader was first seen, or 0 until then. */
+    long firstLeaderMillis() {
+        return firstLeaderMillis;
+    }
+
+    /** Returns whether no write was decided since {@link #beginRecovery}. */
+    boolean isRecovering() {
+        return recoveringSinceNanos >= 0;
+    }
+
+    long recoveringSinceNanos() {
+        return recoveringSinceNanos;
+    }
+
+    /** Returns whether a recovering cluster has had enough writes to count as stuck. */
+    boolean hasWrittenInVain() {
+        return vainWriteCount >= VAIN_WRITES_MIN;
     }
 
     View view() {
@@ -174,9 +203,21 @@ final class ClusterState {
 
     // ---- What the interpreter learns ----
 
-    /** Notes a write that the cluster has decided, which may be a compare-and-set that failed. */
-    void decided(long nowNanos) {
-        lastWriteNanos = nowNanos;
+    /** Notes that the cluster should take writes again from now on. */
+    void beginRecovery(long nowNanos) {
+        recoveringSinceNanos = nowNanos;
+        vainWriteCount = 0;
+    }
+
+    /**
+     * @param isDecided whether the write succeeded, or is a compare-and-set whose comparison failed
+     */
+    void writeEnded(boolean isDecided, long nowNanos) {
+        if (isDecided) {
+            recoveringSinceNanos = -1;
+            lastWriteNanos = nowNanos;
+        }
+        vainWriteCount++;
     }
 
     void acknowledged() {
@@ -222,7 +263,7 @@ final class ClusterState {
         return !lineCounts.isEmpty();
     }
 
-    void observed(List<NodeStatus> nodes) {
+    void observed(List<NodeStatus> nodes, long nowNanos) {
         wasObserved = true;
         leader = null;
         leaderTerm = 0;
@@ -247,6 +288,9 @@ final class ClusterState {
             }
         }
         nodes.stream().filter(this::hasCaughtUp).map(NodeStatus::node).forEach(behind::remove);
+        if (firstLeaderMillis == 0 && leader != null) {
+            firstLeaderMillis = 1 + nowNanos / 1_000_000;
+        }
     }
 
     /**

@@ -8,7 +8,7 @@ import raft.harness.workload.Operation;
 
 /**
  * A list of operations after the last heal, each of which is repeated until it succeeds. A round
- * decides what to send; the {@link Interpreter} sends it.
+ * decides what to send; the {@link FinalPhase} sends it.
  */
 sealed interface FinalRound permits ReadRound, WriteRound {
     /**

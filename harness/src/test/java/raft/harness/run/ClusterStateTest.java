@@ -37,7 +37,8 @@ final class ClusterStateTest {
                                                         leader,
                                                         term,
                                                         commitIndexes[i]))
-                        .toList());
+                        .toList(),
+                0);
     }
 
     private boolean hasCaughtUp(long fault) {
@@ -106,7 +107,8 @@ final class ClusterStateTest {
                 List.of(
                         status("n1", "n1", 4, 0),
                         status("n2", "n1", 4, 0),
-                        status("n4", "n1", 3, 0)));
+                        status("n4", "n1", 3, 0)),
+                0);
         assertThat(hasCaughtUp(1)).isFalse();
         observe("n1", 4, 0, 0, 0, 0, 0);
         assertThat(hasCaughtUp(1)).isTrue();

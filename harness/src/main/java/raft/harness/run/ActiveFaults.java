@@ -1,0 +1,329 @@
+package raft.harness.run;
+
+import raft.harness.cluster.Cluster;
+import raft.harness.cluster.Completion;
+import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.FaultOutcome;
+import raft.harness.faults.Findings;
+import raft.harness.faults.PlannedFault;
+import raft.harness.faults.Target;
+import raft.harness.faults.Trigger;
+import raft.harness.judge.RunRecord;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The faults of a run from their injection to their heal. This class decides when a fault ends; the
+ * {@link FaultSchedule} decides when it starts.
+ */
+final class ActiveFaults {
+    /** How long the run waits for a fault to start or end, unless a restart takes longer. */
+    static final long PATIENCE_NANOS = 60_000_000_000L;
+
+    /**
+     * Some faults are healed only after an event, such as an election. After its planned end, such
+     * a fault waits at most this long for the event. The wait restarts whenever another fault is
+     * injected or healed.
+     */
+    private static final long UNTIL_PATIENCE_MILLIS = 10_000;
+
+    private static final long STORM_PATIENCE_MILLIS_MIN = 1_500;
+
+    private static final class Fault {
+        final PlannedFault planned;
+        final ActiveFault resolved;
+
+        /** The {@link ClusterState#mark} at the injection. Only later events end the fault. */
+        final long untilMark;
+
+        long earliestEndMillis;
+
+        /** Whether the fault was proven so late that it stays active longer than planned. */
+        boolean isExtended;
+
+        Fault(PlannedFault planned, ActiveFault resolved, long untilMark, long earliestEndMillis) {
+            this.planned = planned;
+            this.resolved = resolved;
+            this.untilMark = untilMark;
+            this.earliestEndMillis = earliestEndMillis;
+        }
+    }
+
+    private final Cluster cluster;
+    private final boolean isStorm;
+    private final long stuckNanos;
+    private final Timeline time;
+    private final RunRecord record;
+    private final ClusterState state;
+
+    /** Every fault that was injected, by id. Healed faults stay here. */
+    private final Map<Long, Fault> injected = new HashMap<>();
+
+    // A fault moves through these collections in this order.
+    private final Map<Long, Fault> installing = new TreeMap<>();
+    private final Map<Long, Fault> inForce = new TreeMap<>();
+    private final Map<Long, Fault> healing = new TreeMap<>();
+
+    /** The last time at which an injection or a heal was in progress. */
+    private long changedMillis;
+
+    /**
+     * @param stuckNanos how long a bare majority may make no progress
+     */
+    ActiveFaults(
+            Cluster cluster,
+            boolean isStorm,
+            long stuckNanos,
+            Timeline time,
+            RunRecord record,
+            ClusterState state) {
+        this.cluster = cluster;
+        this.isStorm = isStorm;
+        this.stuckNanos = stuckNanos;
+        this.time = time;
+        this.record = record;
+        this.state = state;
+    }
+
+    // ---- Injecting and healing ----
+
+    void inject(PlannedFault planned, long endMillis) {
+        ActiveFault resolved =
+                new ActiveFault(
+                        planned.id(), planned.kind().label(), planned.resolve(state.view()));
+        Fault fault = new Fault(planned, resolved, state.mark(planned.until()), endMillis);
+        injected.put(planned.id(), fault);
+        installing.put(planned.id(), fault);
+        record.faultAsked(
+                planned,
+                resolved,
+                state.leader(),
+                state.leaderTerm(),
+                state.mustElect(resolved.action()),
+                planned.target() == Target.LEADER
+                        && state.leader() == null
+                        && cluster.nodes().size() > 1,
+                time.now());
+        ask(fault, true);
+    }
+
+    private void heal(Fault fault) {
+        long id = fault.planned.id();
+        inForce.remove(id);
+        healing.put(id, fault);
+        record.healAsked(id, state.leaderTerm(), time.now());
+        ask(fault, false);
+    }
+
+    /** Skips a fault that targets the leader if this cluster cannot tell which node leads. */
+    private void ask(Fault fault, boolean injects) {
+        time.write(chronicle -> chronicle.faultAsked(fault.resolved, injects, time.now()));
+        if (fault.planned.target() == Target.LEADER && !cluster.whyNoLeader().isEmpty()) {
+            FaultOutcome why = Findings.of(FaultOutcome.Status.SKIPPED, cluster.whyNoLeader());
+            changed(new Completion.FaultChange(fault.planned.id(), injects, why));
+        } else if (injects) {
+            cluster.inject(fault.resolved);
+        } else {
+            cluster.heal(fault.resolved);
+        }
+    }
+
+    /** Records the end of an injection or a heal. */
+    void changed(Completion.FaultChange change) {
+        Fault fault = fault(change.faultId());
+        time.write(
+                chronicle ->
+                        change.injected() && record.missedLeader(change)
+                                ? chronicle.leaderMissed(
+                                        fault.resolved, change.outcome(), time.now())
+                                : chronicle.faultChanged(
+                                        fault.resolved,
+                                        change.injected(),
+                                        change.outcome(),
+                                        time.now()));
+        if ((change.injected() ? installing : healing).remove(change.faultId()) == null) {
+            throw new IllegalStateException("unexpected result for a fault: " + change);
+        }
+        record.faultChanged(change, time.now());
+        if (change.injected()) {
+            started(fault, change.outcome().status() == FaultOutcome.Status.SKIPPED);
+        } else {
+            state.faultEnded(change.faultId(), time.now());
+            state.beginRecovery(time.now());
+        }
+    }
+
+    private void started(Fault fault, boolean wasSkipped) {
+        PlannedFault planned = fault.planned;
+        state.faultStarted(planned.id(), wasSkipped ? null : fault.resolved.action());
+        // A fault that is not proven may be partly active, so it is healed like the others.
+        inForce.put(planned.id(), fault);
+        if (planned.kind() == FaultKind.PARTITION_BARE_MAJORITY) {
+            state.beginRecovery(time.now());
+        }
+        // In containers, injecting and proving a fault can take a second. So keep the fault for at
+        // least half its duration from now. Otherwise a short fault would end before it had any
+        // effect.
+        long earliestMillis = time.now() / 1_000_000 + planned.durationMillis() / 2;
+        if (earliestMillis > fault.earliestEndMillis) {
+            fault.earliestEndMillis = earliestMillis;
+            fault.isExtended = true;
+        }
+    }
+
+    private Fault fault(long id) {
+        Fault fault = injected.get(id);
+        if (fault == null) {
+            throw new IllegalStateException("fault " + id + " was never injected");
+        }
+        return fault;
+    }
+
+    // ---- When a fault ends ----
+
+    /** Heals the faults that are due. Returns when to check again, or {@code Long.MAX_VALUE}. */
+    long healDue(long nowMillis) {
+        if (!installing.isEmpty() || !healing.isEmpty()) {
+            changedMillis = nowMillis;
+        }
+        long nextMillis = Long.MAX_VALUE;
+        for (Fault fault : List.copyOf(inForce.values())) {
+            Trigger until = fault.planned.until();
+            long latestMillis =
+                    Math.max(fault.earliestEndMillis, changedMillis) + untilPatienceMillis();
+            if (fault.earliestEndMillis > nowMillis) {
+                nextMillis = Math.min(nextMillis, fault.earliestEndMillis);
+            } else if (awaitsMajority(fault)) {
+                if (time.now() - changedMillis * 1_000_000 >= stuckNanos) {
+                    giveUpOnMajority(fault);
+                }
+            } else if (latestMillis <= nowMillis
+                    || !state.canSee(until)
+                    || state.happened(until, fault.untilMark)) {
+                heal(fault);
+            } else {
+                nextMillis = Math.min(nextMillis, latestMillis);
+            }
+        }
+        return nextMillis;
+    }
+
+    /**
+     * A storm gives an event a few times as long as the first election took. Other faults may make
+     * the event impossible.
+     */
+    private long untilPatienceMillis() {
+        return isStorm
+                ? Math.clamp(
+                        4 * state.firstLeaderMillis(),
+                        STORM_PATIENCE_MILLIS_MIN,
+                        UNTIL_PATIENCE_MILLIS)
+                : UNTIL_PATIENCE_MILLIS;
+    }
+
+    /** Returns whether a fault has left a bare majority, which has not taken a write yet. */
+    boolean awaitsMajority() {
+        return inForce.values().stream().anyMatch(this::awaitsMajority);
+    }
+
+    private boolean awaitsMajority(Fault fault) {
+        return fault.planned.kind() == FaultKind.PARTITION_BARE_MAJORITY
+                && state.isRecovering()
+                && record.stuckNanos == 0;
+    }
+
+    private void giveUpOnMajority(Fault fault) {
+        boolean isAlone = inForce.size() == 1 && installing.isEmpty() && healing.isEmpty();
+        if (isAlone
+                && state.hasWrittenInVain()
+                && record.hadDataAt(time.now())
+                && 2 * state.away().size() < cluster.nodes().size()) {
+            record.stuckNanos = stuckNanos;
+            record.stuckWithout = state.away().stream().sorted().toList();
+        } else {
+            heal(fault);
+        }
+    }
+
+    /** Heals these faults now, whatever their planned end is. */
+    void healNow(Predicate<PlannedFault> which) {
+        inForce.values().stream().filter(f -> which.test(f.planned)).toList().forEach(this::heal);
+    }
+
+    /** Counts a fault as active again if its heal is unproven, but a second heal may be proven. */
+    void reopenUnprovenHeals() {
+        for (RunRecord.FaultRecord seen : record.faults()) {
+            Fault fault = fault(seen.planned.id());
+            if (isProvenByAnswers(fault) && seen.wasLeftInForce()) {
+                inForce.put(seen.planned.id(), fault);
+            }
+        }
+    }
+
+    /**
+     * Returns whether only the nodes' answers to status requests can prove that this fault is gone.
+     *
+     * <p>Another fault can prevent these answers. For example, a frozen node does not report its
+     * clock. Without a leader, nodes do not report the members, and no log is repaired. A node that
+     * stopped after a failed sync does not start while its disk is full.
+     */
+    private static boolean isProvenByAnswers(Fault fault) {
+        FaultKind.Family family = fault.planned.kind().family();
+        FaultAction action = fault.resolved.action();
+        return family == FaultKind.Family.MEMBERSHIP
+                || family == FaultKind.Family.CLOCK
+                || action instanceof FaultAction.LogDamage
+                || action instanceof FaultAction.FailedSync;
+    }
+
+    // ---- Questions ----
+
+    long patienceNanos() {
+        return Math.max(PATIENCE_NANOS, cluster.longestRestartMillis() * 1_000_000);
+    }
+
+    boolean hasInjectedAny() {
+        return !injected.isEmpty();
+    }
+
+    /** Returns the faults that are being injected, are active, or are being healed. */
+    Stream<PlannedFault> unhealed() {
+        return Stream.of(installing, inForce, healing)
+                .flatMap(stage -> stage.values().stream())
+                .map(fault -> fault.planned);
+    }
+
+    /** Returns the faults whose injection has ended, and whose heal has not begun. */
+    Stream<PlannedFault> inForce() {
+        return inForce.values().stream().map(fault -> fault.planned);
+    }
+
+    /** Returns whether a fault is past its planned end. */
+    boolean isAnyOverdue() {
+        long nowMillis = time.now() / 1_000_000;
+        return inForce.values().stream().anyMatch(fault -> fault.earliestEndMillis <= nowMillis);
+    }
+
+    /** Returns the faults that are stopping nodes, keeping them down too long, or starting them. */
+    Stream<PlannedFault> restarting() {
+        return Stream.concat(
+                        Stream.concat(installing.values().stream(), healing.values().stream())
+                                .filter(f -> f.planned.kind().family() == FaultKind.Family.KILL),
+                        inForce.values().stream().filter(ActiveFaults::isLateKill))
+                .map(fault -> fault.planned);
+    }
+
+    private static boolean isLateKill(Fault fault) {
+        FaultAction action = fault.resolved.action();
+        return fault.isExtended
+                && fault.planned.until().equals(Trigger.TIME)
+                && (action instanceof FaultAction.Kill || action instanceof FaultAction.Stop);
+    }
+}

@@ -1,0 +1,144 @@
+package raft.harness.run;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.history.HistoryEvent;
+import raft.checker.history.HistoryEvent.Type;
+import raft.harness.cluster.Cluster;
+import raft.harness.cluster.Completion;
+import raft.harness.cluster.NodeStatus;
+import raft.harness.judge.RunRecord;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The two steps that every phase of a run repeats while it waits: {@link #look} at the nodes, and
+ * {@link #take} the cluster's next answer to the class that asked for it.
+ */
+final class EventLoop {
+    static final long OBSERVE_EVERY_NANOS = 500_000_000L;
+
+    /** Nodes are observed more often while the run waits for an event. */
+    private static final long OBSERVE_SOON_NANOS = 50_000_000L;
+
+    private static final long PROGRESS_EVERY_NANOS = 5_000_000_000L;
+
+    private final Cluster cluster;
+    private final Timeline time;
+    private final RunRecord record;
+    private final ClusterState state;
+    private final Clients clients;
+    private final FaultSchedule schedule;
+    private final ActiveFaults faults;
+    private final Interpreter.Observer observer;
+    private final Consumer<String> progress;
+
+    private boolean observing;
+    private long nextObserveNanos;
+    private long nextProgressNanos;
+
+    EventLoop(
+            Cluster cluster,
+            Timeline time,
+            RunRecord record,
+            ClusterState state,
+            Clients clients,
+            FaultSchedule schedule,
+            ActiveFaults faults,
+            Interpreter.Observer observer,
+            Consumer<String> progress) {
+        this.cluster = cluster;
+        this.time = time;
+        this.record = record;
+        this.state = state;
+        this.clients = clients;
+        this.schedule = schedule;
+        this.faults = faults;
+        this.observer = observer;
+        this.progress = progress;
+    }
+
+    /**
+     * Waits for the next completion, at most until {@code deadlineNanos}. Returns the history event
+     * if an operation ended, otherwise null.
+     */
+    @Nullable HistoryEvent take(long deadlineNanos) throws InterruptedException {
+        return switch (time.poll(deadlineNanos)) {
+            case null -> null;
+            case Completion.Operation operation -> clients.ended(operation);
+            case Completion.FaultChange change -> {
+                faults.changed(change);
+                yield null;
+            }
+            case Completion.Observation(List<NodeStatus> nodes) -> {
+                observed(nodes);
+                yield null;
+            }
+        };
+    }
+
+    /**
+     * Requests the nodes' status and reports progress, each at its interval. Returns the time at
+     * which to call this method again.
+     */
+    long look() {
+        if (!observing && time.now() >= nextObserveNanos) {
+            observing = true;
+            nextObserveNanos =
+                    time.now()
+                            + (schedule.awaitsEvent() ? OBSERVE_SOON_NANOS : OBSERVE_EVERY_NANOS);
+            cluster.observe();
+        }
+        if (time.now() >= nextProgressNanos) {
+            nextProgressNanos = time.now() + PROGRESS_EVERY_NANOS;
+            progress.accept(progressLine());
+        }
+        return observing ? nextProgressNanos : Math.min(nextObserveNanos, nextProgressNanos);
+    }
+
+    void observeSoon() {
+        nextObserveNanos = Math.min(nextObserveNanos, time.now() + OBSERVE_SOON_NANOS);
+    }
+
+    private String progressLine() {
+        List<String> kinds = faults.inForce().map(fault -> fault.kind().label()).toList();
+        String leader =
+                state.leader() != null
+                        ? "  "
+                                + state.leader()
+                                + " leads"
+                                + (state.countsTerms() ? "" : " term " + state.leaderTerm())
+                        : state.seesTerms() ? "  no leader" : "";
+        // The line fits into 80 columns with one active fault.
+        return String.format(
+                "%3d s  %d ok %d failed %d unknown%s  %s",
+                time.now() / 1_000_000_000,
+                record.count(Type.OK),
+                record.count(Type.FAIL),
+                record.count(Type.INFO),
+                leader,
+                kinds.isEmpty() ? "no fault" : String.join(", ", kinds));
+    }
+
+    private void observed(List<NodeStatus> nodes) {
+        List<String> serving = clients.serving();
+        observing = false;
+        record.observed(time.now(), nodes);
+        record.laggards()
+                .observed(
+                        time.now(),
+                        nodes.stream().filter(node -> serving.contains(node.node())).toList(),
+                        !record.hasActiveFault());
+        try {
+            observer.observed(time.now(), nodes);
+            if (state.awaitsLogLines()) {
+                state.logged(observer.newLogLines());
+            }
+        } catch (IOException e) {
+            throw new Interpreter.RecordingFailedException(e);
+        }
+        state.observed(nodes, time.now());
+    }
+}

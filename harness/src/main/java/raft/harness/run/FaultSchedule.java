@@ -1,0 +1,213 @@
+package raft.harness.run;
+
+import raft.harness.cluster.Cluster;
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.PlannedFault;
+import raft.harness.faults.Storm;
+import raft.harness.faults.Trigger;
+import raft.harness.judge.RunRecord;
+
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Decides when each fault of a plan starts. A fault waits for its time and for its trigger. The
+ * rest of the plan is postponed while the cluster is not ready for the next fault.
+ */
+final class FaultSchedule {
+    private static final long FIRST_WRITE_PATIENCE_MILLIS = 15_000;
+    private static final long POSTPONE_STEP_MILLIS = 20;
+
+    private final Cluster cluster;
+    private final boolean isStorm;
+    private final long stuckNanos;
+    private final Timeline time;
+    private final RunRecord record;
+    private final ClusterState state;
+    private final ActiveFaults active;
+    private final ArrayDeque<PlannedFault> waiting;
+
+    /**
+     * Faults whose start time has passed, but which still wait for their trigger or for a leader.
+     * The value is the {@link ClusterState#mark} taken at the start time. Only later events trigger
+     * the fault.
+     */
+    private final Map<PlannedFault, Long> armed = new LinkedHashMap<>();
+
+    private long postponedMillis;
+
+    /**
+     * @param stuckNanos how long a cluster may make no progress between two faults
+     */
+    FaultSchedule(
+            Cluster cluster,
+            FaultPlan plan,
+            long stuckNanos,
+            Timeline time,
+            RunRecord record,
+            ClusterState state,
+            ActiveFaults active) {
+        this.cluster = cluster;
+        this.isStorm = Storm.made(plan);
+        this.stuckNanos = stuckNanos;
+        this.time = time;
+        this.record = record;
+        this.state = state;
+        this.active = active;
+        this.waiting = new ArrayDeque<>(plan.faults());
+    }
+
+    /** Starts and ends the faults that are due. Returns the time at which to check again. */
+    long advance() {
+        long nowMillis = time.now() / 1_000_000;
+        postpone(nowMillis);
+        while (!waiting.isEmpty() && nextStartMillis() <= nowMillis) {
+            PlannedFault fault = waiting.removeFirst();
+            long mark = state.mark(fault.trigger());
+            if (isTriggered(fault, mark)) {
+                active.inject(fault, fault.endMillis() + postponedMillis);
+            } else {
+                armed.put(fault, mark);
+            }
+        }
+        if (!armed.isEmpty()) {
+            injectTriggered(nowMillis);
+        }
+        return Math.min(nextStartMillis(), active.healDue(nowMillis)) * 1_000_000;
+    }
+
+    /** Returns how far the remaining faults and the end of the workload are postponed. */
+    long postponedNanos() {
+        return postponedMillis * 1_000_000;
+    }
+
+    /**
+     * Returns whether a fault is past its planned start or end, and waits for an event or a leader.
+     */
+    boolean awaitsEvent() {
+        return !armed.isEmpty() || active.isAnyOverdue();
+    }
+
+    /** Drops the faults that have not started, and records those that should have. */
+    void end() {
+        // A storm has more faults than the fastest cluster can get.
+        record.neverStarted(
+                hasStormBegun()
+                        ? List.of()
+                        : Stream.concat(waiting.stream(), armed.keySet().stream()).toList());
+        waiting.clear();
+        armed.clear();
+    }
+
+    private boolean hasStormBegun() {
+        return isStorm && active.hasInjectedAny();
+    }
+
+    private void injectTriggered(long nowMillis) {
+        for (Map.Entry<PlannedFault, Long> entry : List.copyOf(armed.entrySet())) {
+            PlannedFault fault = entry.getKey();
+            if (isTriggered(fault, entry.getValue())) {
+                armed.remove(fault);
+                active.inject(fault, nowMillis + fault.durationMillis());
+            }
+        }
+    }
+
+    /** Returns the start time of the next fault, or a time in the far future if none is left. */
+    private long nextStartMillis() {
+        return waiting.isEmpty()
+                ? Long.MAX_VALUE / 1_000_000
+                : waiting.peekFirst().startMillis() + postponedMillis;
+    }
+
+    /**
+     * Returns whether a fault may start. It waits for its trigger. If it targets the leader, it
+     * also waits until a leader is known, so that it does not hit a follower.
+     */
+    private boolean isTriggered(PlannedFault fault, long mark) {
+        return state.happened(fault.trigger(), mark)
+                && !(fault.target().needsLeader() && state.awaitsLeader());
+    }
+
+    /**
+     * Moves the rest of the plan to a later time, if the cluster is not ready for the next fault.
+     */
+    private void postpone(long nowMillis) {
+        PlannedFault next = waiting.peekFirst();
+        // The faults of a storm wait for each other anyway.
+        if (next == null || nextStartMillis() > nowMillis || hasStormBegun()) {
+            return;
+        }
+        long lateMillis = nowMillis - next.startMillis();
+        boolean recovers = awaitsRecovery();
+        if (recovers && time.now() - state.recoveringSinceNanos() >= stuckNanos) {
+            if (!state.hasWrittenInVain()) {
+                return;
+            }
+            record.stuckNanos = stuckNanos;
+        }
+        if (recovers
+                || (lateMillis < FIRST_WRITE_PATIENCE_MILLIS && awaitsFirstWrite(next))
+                || (lateMillis < ActiveFaults.PATIENCE_NANOS / 1_000_000
+                        && awaitsEarlierFault(next))
+                || awaitsRestart(next)) {
+            postponedMillis = lateMillis + POSTPONE_STEP_MILLIS;
+        }
+    }
+
+    /**
+     * Returns whether the next fault must wait because no write has succeeded since the last heal.
+     */
+    private boolean awaitsRecovery() {
+        return cluster.mustRecover()
+                && state.isRecovering()
+                && active.unhealed().findAny().isEmpty()
+                && record.hadDataAt(time.now());
+    }
+
+    /**
+     * Returns whether the first fault must wait because the cluster has no data to lose yet. A
+     * fault planned for time 0 never waits.
+     */
+    private boolean awaitsFirstWrite(PlannedFault next) {
+        return cluster.startsSlowly()
+                && !active.hasInjectedAny()
+                && next.startMillis() > 0
+                && next.trigger().equals(Trigger.TIME)
+                && !record.hadDataAt(time.now());
+    }
+
+    /**
+     * Returns whether an earlier fault should be over, but still waits for the event that ends it.
+     */
+    private boolean awaitsEarlierFault(PlannedFault next) {
+        return active.inForce()
+                .filter(this::awaitsItsEnd)
+                .anyMatch(earlier -> earlier.endMillis() <= next.startMillis());
+    }
+
+    /**
+     * Returns whether an active fault waits for the event that ends it. Returns false if that event
+     * comes from another fault that has not started yet.
+     */
+    private boolean awaitsItsEnd(PlannedFault fault) {
+        return !fault.until().equals(Trigger.TIME)
+                && !(fault.until() instanceof Trigger.OfFault(long id, Trigger.Stage ignored)
+                        && waiting.stream().anyMatch(later -> later.id() == id));
+    }
+
+    /**
+     * Returns whether an earlier fault is still stopping nodes, keeping them down or starting them,
+     * which can take minutes. If the next fault stopped another node in that time, more nodes would
+     * be down than the plan says.
+     */
+    private boolean awaitsRestart(PlannedFault next) {
+        return active.restarting()
+                .filter(earlier -> earlier.endMillis() <= next.startMillis())
+                .map(earlier -> time.now() - record.lastAskedNanos(earlier.id()))
+                .anyMatch(waitedNanos -> waitedNanos < active.patienceNanos());
+    }
+}

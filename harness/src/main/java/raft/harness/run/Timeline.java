@@ -1,0 +1,51 @@
+package raft.harness.run;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.history.HistoryEvent;
+import raft.harness.cluster.Chronicle;
+import raft.harness.cluster.Cluster;
+import raft.harness.cluster.Completion;
+
+import java.io.IOException;
+import java.util.function.Function;
+
+/** The time of a run, which counts from the start of the workload, and the order of its history. */
+final class Timeline {
+    /** The run wakes up this often to notice a request to stop. */
+    private static final long POLL_NANOS_MAX = 200_000_000L;
+
+    private final Cluster cluster;
+    private final Interpreter.EventLog history;
+    private final Chronicle chronicle = new Chronicle();
+    private long startNanos;
+
+    Timeline(Cluster cluster, Interpreter.EventLog history) {
+        this.cluster = cluster;
+        this.history = history;
+    }
+
+    void start() {
+        startNanos = cluster.nowNanos();
+    }
+
+    long now() {
+        return cluster.nowNanos() - startNanos;
+    }
+
+    /** Waits for the next completion. Returns null at the deadline, and sometimes earlier. */
+    @Nullable Completion poll(long deadlineNanos) throws InterruptedException {
+        return cluster.poll(startNanos + Math.min(deadlineNanos, now() + POLL_NANOS_MAX));
+    }
+
+    /** Appends the event that {@code entry} makes to the history, and returns that event. */
+    HistoryEvent write(Function<Chronicle, HistoryEvent> entry) {
+        HistoryEvent event = entry.apply(chronicle);
+        try {
+            history.append(event);
+        } catch (IOException e) {
+            throw new Interpreter.RecordingFailedException(e);
+        }
+        return event;
+    }
+}
