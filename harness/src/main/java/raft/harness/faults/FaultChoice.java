@@ -214,7 +214,7 @@ public record FaultChoice(List<Request> requests) {
      * default run, clocks beside other faults are optional.
      */
     public static FaultChoice ofPlan(FaultPlan plan) {
-        if (Storm.made(plan)) {
+        if (plan.isStorm()) {
             return new FaultChoice(
                     List.of(
                             new Request(

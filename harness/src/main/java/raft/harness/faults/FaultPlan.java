@@ -30,8 +30,11 @@ import java.util.stream.Collectors;
  * recipes, its first slot gets a single fault, and most of its later slots get a recipe. Faults
  * that target the leader are chosen more often than others, because isolating or pausing the leader
  * has exposed more real bugs than other faults have.
+ *
+ * @param isStorm whether the plan runs as a {@link Storm}, of which only the first fault must
+ *     start; a plan without faults never does
  */
-public record FaultPlan(List<PlannedFault> faults) {
+public record FaultPlan(List<PlannedFault> faults, boolean isStorm) {
     public static final FaultPlan NONE = new FaultPlan(List.of());
 
     private static final long SLOT_MILLIS = 9_000;
@@ -41,6 +44,7 @@ public record FaultPlan(List<PlannedFault> faults) {
     private static final long RECIPE_PERCENT = 85;
 
     public FaultPlan {
+        isStorm &= !faults.isEmpty();
         faults =
                 faults.stream()
                         .sorted(
@@ -67,11 +71,21 @@ public record FaultPlan(List<PlannedFault> faults) {
         }
     }
 
+    /** Creates a plan that is not a storm. */
+    public FaultPlan(List<PlannedFault> faults) {
+        this(faults, false);
+    }
+
+    /** Returns this plan with other faults. A storm stays a storm. */
+    public FaultPlan with(List<PlannedFault> others) {
+        return new FaultPlan(others, isStorm);
+    }
+
     /**
-     * Returns a plan with only the given faults. A trigger that refers to any other fault is
+     * Returns this plan with only the given faults. A trigger that refers to any other fault is
      * replaced by {@link Trigger#TIME}.
      */
-    public static FaultPlan ofPart(List<PlannedFault> part) {
+    public FaultPlan only(List<PlannedFault> part) {
         Set<Long> ids = part.stream().map(PlannedFault::id).collect(Collectors.toSet());
         UnaryOperator<Trigger> kept =
                 trigger ->
@@ -79,7 +93,7 @@ public record FaultPlan(List<PlannedFault> faults) {
                                         && !ids.contains(id)
                                 ? Trigger.TIME
                                 : trigger;
-        return new FaultPlan(
+        return with(
                 part.stream()
                         .map(
                                 fault ->
@@ -91,7 +105,7 @@ public record FaultPlan(List<PlannedFault> faults) {
 
     /** Returns this plan for a cluster that cannot say which node leads. */
     public FaultPlan withoutKnownLeader() {
-        return new FaultPlan(
+        return with(
                 faults.stream()
                         .map(
                                 fault ->
@@ -134,7 +148,7 @@ public record FaultPlan(List<PlannedFault> faults) {
      * PlannedFault#order}).
      */
     public FaultPlan without(String node) {
-        return new FaultPlan(
+        return with(
                 faults.stream()
                         .map(
                                 fault ->

@@ -102,6 +102,9 @@ public final class Storm {
 
     private long earliestMillis;
 
+    /** Whether a fault follows a rest. A plan that is too short for that runs like any other. */
+    private boolean hasRested;
+
     /**
      * Whether elections begin at once, because the clock of a chosen node jumps. That also lets a
      * former leader win again.
@@ -118,17 +121,6 @@ public final class Storm {
         this.chosen = EnumSet.noneOf(FaultKind.class);
         this.chosen.addAll(this.possible);
         this.earliestMillis = firstMillis;
-    }
-
-    /** Returns whether a plan is a storm, of which only the first faults need to start. */
-    public static boolean made(FaultPlan plan) {
-        return plan.faults().stream()
-                .anyMatch(
-                        fault ->
-                                fault.trigger()
-                                                instanceof
-                                                Trigger.OfFault(long _, Trigger.Stage stage)
-                                        && stage == Trigger.Stage.RECOVERED);
     }
 
     /**
@@ -195,7 +187,7 @@ public final class Storm {
                 rest();
             }
         }
-        return new FaultPlan(faults);
+        return new FaultPlan(faults, hasRested);
     }
 
     /**
@@ -392,6 +384,8 @@ public final class Storm {
         if (kind == FaultKind.CLOCK_JUMP_LEADER) {
             parameters.put(Among.JUMP.name(), HURRY_MILLIS);
         }
+        hasRested |=
+                next instanceof Trigger.OfFault last && last.stage() == Trigger.Stage.RECOVERED;
         faults.add(
                 new PlannedFault(
                         faults.size() + 1L,

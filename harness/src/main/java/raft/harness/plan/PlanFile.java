@@ -1,10 +1,13 @@
 package raft.harness.plan;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
+import raft.harness.faults.Trigger;
 import raft.harness.files.FileFormat;
 import raft.harness.files.UserJson;
 import raft.harness.judge.RunRecord;
@@ -31,7 +34,10 @@ public final class PlanFile {
     /** Older versions lack some fields, which get default values. */
     private static final int SCHEMA = FileFormat.PLAN.version();
 
-    record Document(int schema, List<PlannedFault.Line> faults) {}
+    record Document(
+            int schema,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean storm,
+            List<PlannedFault.Line> faults) {}
 
     /**
      * Returns the content of plan.json. If the record of a run is given, the content also says
@@ -45,9 +51,31 @@ public final class PlanFile {
         }
         return new Document(
                 SCHEMA,
+                stormField(plan),
                 plan.faults().stream()
                         .map(fault -> PlannedFault.Line.of(fault, resolved.get(fault.id())))
                         .toList());
+    }
+
+    /** Returns a file's optional field "storm". Null leaves it out, as in most plans. */
+    public static @Nullable Boolean stormField(FaultPlan plan) {
+        return plan.isStorm() || awaitsRecovery(plan.faults()) ? plan.isStorm() : null;
+    }
+
+    /**
+     * Returns the plan that a file means. Files of earlier releases lack the field "storm", and
+     * users may leave it out. Such a plan is a storm if a fault waits for "recovered".
+     */
+    public static FaultPlan plan(List<PlannedFault> faults, @Nullable Boolean storm) {
+        return new FaultPlan(faults, storm == null ? awaitsRecovery(faults) : storm);
+    }
+
+    private static boolean awaitsRecovery(List<PlannedFault> faults) {
+        return faults.stream()
+                .anyMatch(
+                        fault ->
+                                fault.trigger() instanceof Trigger.OfFault other
+                                        && other.stage() == Trigger.Stage.RECOVERED);
     }
 
     /**
@@ -99,7 +127,7 @@ public final class PlanFile {
             }
         }
         try {
-            return new FaultPlan(faults);
+            return plan(faults, document.storm);
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }

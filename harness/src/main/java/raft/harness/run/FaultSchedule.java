@@ -3,7 +3,6 @@ package raft.harness.run;
 import raft.harness.cluster.Cluster;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
-import raft.harness.faults.Storm;
 import raft.harness.faults.Trigger;
 import raft.harness.judge.RunRecord;
 
@@ -51,7 +50,7 @@ final class FaultSchedule {
             ClusterState state,
             ActiveFaults active) {
         this.cluster = cluster;
-        this.isStorm = Storm.made(plan);
+        this.isStorm = plan.isStorm();
         this.stuckNanos = stuckNanos;
         this.time = time;
         this.record = record;

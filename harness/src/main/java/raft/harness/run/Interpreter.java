@@ -6,7 +6,6 @@ import raft.harness.cluster.NodeStatus;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
-import raft.harness.faults.Storm;
 import raft.harness.judge.RunRecord;
 import raft.harness.workload.Operation;
 import raft.harness.workload.Workload;
@@ -116,7 +115,7 @@ public final class Interpreter {
         long stuckNanos = options.finalPhaseNanos;
         time = new Timeline(cluster, history);
         clients = new Clients(cluster, workload, options, time, record, state);
-        faults = new ActiveFaults(cluster, Storm.made(plan), stuckNanos, time, record, state);
+        faults = new ActiveFaults(cluster, plan.isStorm(), stuckNanos, time, record, state);
         schedule = new FaultSchedule(cluster, plan, stuckNanos, time, record, state, faults);
         loop =
                 new EventLoop(

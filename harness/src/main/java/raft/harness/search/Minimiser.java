@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
-import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.judge.Rule;
 import raft.harness.plan.Scenario;
@@ -150,7 +149,7 @@ public final class Minimiser {
                 now.plan().faults().stream()
                         .filter(fault -> fault.startMillis() * 1_000_000 <= end)
                         .toList();
-        return attempt(now, now.lasting(end).with(FaultPlan.ofPart(begun)));
+        return attempt(now, now.lasting(end).with(now.plan().only(begun)));
     }
 
     /**
@@ -183,8 +182,8 @@ public final class Minimiser {
 
     private Scenario fewerFaults(Scenario now) {
         List<PlannedFault> kept =
-                reduce(now.plan().faults(), faults -> now.with(FaultPlan.ofPart(faults)));
-        return now.with(FaultPlan.ofPart(kept));
+                reduce(now.plan().faults(), faults -> now.with(now.plan().only(faults)));
+        return now.with(now.plan().only(kept));
     }
 
     private Scenario shorterFaults(Scenario now) {
@@ -197,7 +196,7 @@ public final class Minimiser {
                 continue;
             }
             faults.set(i, fault.at(fault.startMillis(), fault.startMillis() + half));
-            small = attempt(small, small.with(new FaultPlan(faults)));
+            small = attempt(small, small.with(small.plan().with(faults)));
         }
         return small;
     }
@@ -221,7 +220,7 @@ public final class Minimiser {
                                                             .filter(members::contains)
                                                             .toList()))
                             .toList();
-            small = attempt(small, small.with(options).with(new FaultPlan(faults)));
+            small = attempt(small, small.with(options).with(small.plan().with(faults)));
         }
         return small;
     }

@@ -1,14 +1,16 @@
 package raft.harness.search;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.Value;
-import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.files.FileFormat;
 import raft.harness.files.UserJson;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.NodeChoice;
+import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.kv.KeyValueStore;
@@ -55,6 +57,7 @@ public final class ScenarioFile {
             int concurrency,
             long operationTimeoutNanos,
             String workload,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean storm,
             List<PlannedFault.Line> faults,
             @Nullable List<Step> script) {}
 
@@ -81,6 +84,7 @@ public final class ScenarioFile {
                         scenario.concurrency(),
                         scenario.operationTimeoutNanos(),
                         scenario.workload(),
+                        PlanFile.stormField(scenario.plan()),
                         scenario.plan().faults().stream()
                                 .map(fault -> PlannedFault.Line.of(fault, null))
                                 .toList(),
@@ -143,8 +147,9 @@ public final class ScenarioFile {
             List<String> members = Scenario.members(document.options);
             return new Scenario(
                     document.options,
-                    new FaultPlan(
-                            document.faults.stream().map(line -> line.fault(members)).toList()),
+                    PlanFile.plan(
+                            document.faults.stream().map(line -> line.fault(members)).toList(),
+                            document.storm),
                     document.runNanos,
                     document.rate,
                     document.concurrency,

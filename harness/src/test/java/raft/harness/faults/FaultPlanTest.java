@@ -196,8 +196,9 @@ final class FaultPlanTest {
     void partOfAPlanWaitsOnlyForFaultsThatAreLeft() {
         List<PlannedFault> faults = Recipe.KILL_STALE_LEADER.faults(5, 0, 1_000, NODES);
         assertThat(faults).extracting(PlannedFault::id).containsExactly(5L, 6L, 7L);
-        assertThat(FaultPlan.ofPart(faults)).isEqualTo(new FaultPlan(faults));
-        FaultPlan part = FaultPlan.ofPart(List.of(faults.get(0), faults.get(2)));
+        FaultPlan whole = new FaultPlan(faults);
+        assertThat(whole.only(faults)).isEqualTo(whole);
+        FaultPlan part = whole.only(List.of(faults.get(0), faults.get(2)));
         assertThat(part.faults())
                 .extracting(fault -> fault.trigger() + ", " + fault.until())
                 .containsExactly("time, fault 7 started", "time, time");

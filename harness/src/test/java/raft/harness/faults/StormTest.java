@@ -37,6 +37,21 @@ final class StormTest {
         FaultPlan plan = FaultPlan.generate(3, NODES, FaultChoice.parse("storm"), 60_000);
         assertThat(plan.faults().getFirst().kind()).isEqualTo(FaultKind.PARTITION_LEADER_ALONE);
         assertThat(plan.faults().getFirst().until()).isEqualTo(new Trigger.WriteAcknowledged());
-        assertThat(Storm.made(plan)).isTrue();
+        assertThat(plan.isStorm()).isTrue();
+    }
+
+    @Test
+    void changedStormStaysAStorm() {
+        FaultPlan storm = Storm.search(7, NODES, ALL, 10_000);
+        assertThat(storm.without("n2").isStorm()).isTrue();
+        assertThat(storm.withoutKnownLeader().isStorm()).isTrue();
+        assertThat(storm.only(storm.faults().subList(0, 1)).isStorm()).isTrue();
+        assertThat(storm.only(List.of())).isEqualTo(FaultPlan.NONE);
+    }
+
+    @Test
+    void otherPlansAreNoStorms() {
+        assertThat(FaultPlan.generate(3, NODES, FaultChoice.parse("all"), 60_000).isStorm())
+                .isFalse();
     }
 }

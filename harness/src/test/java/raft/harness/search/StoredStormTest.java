@@ -1,0 +1,91 @@
+package raft.harness.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.Storm;
+import raft.harness.files.FileFormat;
+import raft.harness.plan.PlanFile;
+import raft.harness.plan.Scenario;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+
+/** Plans and scenarios keep in their files whether they are storms. */
+final class StoredStormTest {
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+
+    @TempDir Path folder;
+
+    private FaultPlan read(String field, String trigger) throws IOException {
+        String text =
+                """
+                {"schema": 3, %s "faults": [
+                  {"id": 1, "kind": "kill-one", "startMillis": 1, "endMillis": 2},
+                  {"id": 2, "kind": "kill-one", "startMillis": 3, "endMillis": 4, "trigger": "%s"}
+                ]}
+                """
+                        .formatted(field, trigger);
+        return PlanFile.read(Files.writeString(folder.resolve("plan.json"), text), NODES);
+    }
+
+    @Test
+    void withoutTheFieldAFaultThatWaitsForRecoveryMakesAStorm() throws IOException {
+        assertThat(read("", "fault 1 recovered").isStorm()).isTrue();
+        assertThat(read("", "fault 1 ended").isStorm()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, recovered", "true, ended", "false, recovered", "false, ended"})
+    void fieldDecidesAndSurvivesBothFiles(boolean isStorm, String stage) throws IOException {
+        FaultPlan plan = read("\"storm\": " + isStorm + ",", "fault 1 " + stage);
+        assertThat(plan.isStorm()).isEqualTo(isStorm);
+
+        Path file = folder.resolve("saved.json");
+        Files.writeString(file, saved(plan));
+        assertThat(PlanFile.read(file, NODES)).isEqualTo(plan);
+
+        Showed showed = new Showed("", "valid", "", null, null, null);
+        ScenarioFile.write(file, Scenario.ofSeed(1, 1_000).with(plan), showed);
+        assertThat(ScenarioFile.read(file).plan()).isEqualTo(plan);
+    }
+
+    private static String saved(FaultPlan plan) {
+        return FileFormat.PLAN.stamped(PlanFile.document(plan, null)).toString();
+    }
+
+    @Test
+    void ordinaryPlanIsSavedWithoutTheField() throws IOException {
+        assertThat(saved(read("", "time"))).doesNotContain("storm");
+    }
+
+    @Test
+    void fieldMustBeTrueOrFalse() {
+        assertThatThrownBy(() -> read("\"storm\": \"wild\",", "time"))
+                .hasMessageContaining("the field storm must be true or false");
+    }
+
+    @Test
+    void generatedStormMeansTheSameWithoutTheField() {
+        for (long seed = 1; seed <= 500; seed++) {
+            FaultPlan plan = Storm.search(seed, NODES, EnumSet.allOf(FaultKind.class), 10 * seed);
+            assertThat(PlanFile.plan(plan.faults(), null)).isEqualTo(plan);
+        }
+    }
+
+    @Test
+    void releasedStormIsStillOne() throws IOException {
+        Path file = Path.of("../releases/51923053/scenario-storm.json");
+        assertThat(ScenarioFile.read(file).plan().isStorm()).isTrue();
+    }
+}
