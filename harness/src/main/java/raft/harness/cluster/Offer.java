@@ -10,9 +10,6 @@ import java.util.Set;
 
 /** The operations that a client program can serve. */
 public record Offer(Set<String> operations) {
-    /** Not an operation: reads and writes return a version, and a cas compares it. */
-    public static final String VERSIONS = "versions";
-
     /** The operations that the protocol for client programs has. */
     public static final Offer ALL = new Offer(Set.of("read", "write", "cas", TxnStep.FUNCTION));
 
@@ -29,18 +26,9 @@ public record Offer(Set<String> operations) {
         operations = Set.copyOf(operations);
     }
 
-    /** Returns all that a driver must serve for a workload. */
-    public static List<String> neededBy(Workload workload) {
-        List<String> needed = new ArrayList<>(workload.functions());
-        if (workload.model().equals("versioned-register")) {
-            needed.add(VERSIONS);
-        }
-        return needed;
-    }
-
-    /** Like {@link #neededBy}, for a client program. It can compare only a key that has a value. */
+    /** Like {@link Workload#needs}, for a client program. It cannot compare a missing key. */
     public static List<String> sentBy(Workload workload) {
-        List<String> sent = neededBy(workload);
+        List<String> sent = new ArrayList<>(workload.needs());
         if (sent.contains("cas") && !sent.contains("write")) {
             sent.add("write");
         }
@@ -49,7 +37,7 @@ public record Offer(Set<String> operations) {
 
     /** Names something that a workload needs, for a sentence about a store that lacks it. */
     public static String words(String needed) {
-        return needed.equals(VERSIONS) ? "versions of keys" : "operation '" + needed + "'";
+        return needed.equals(Workload.VERSIONS) ? "versions of keys" : "operation '" + needed + "'";
     }
 
     public boolean has(String operation) {

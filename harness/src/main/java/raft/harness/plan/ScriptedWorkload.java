@@ -1,16 +1,12 @@
 package raft.harness.plan;
 
 import raft.checker.history.HistoryEvent;
-import raft.checker.history.TxnStep;
-import raft.checker.history.Value;
 import raft.harness.workload.Operation;
-import raft.harness.workload.Retry;
+import raft.harness.workload.Profile;
 import raft.harness.workload.Workload;
 
 import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Runs operations from a list, so that {@link Minimiser} can remove some of them.
@@ -20,8 +16,6 @@ import java.util.Set;
  * remaining operations.
  */
 final class ScriptedWorkload implements Workload {
-    private static final Value NO_VERSION = Value.of(Value.NIL, Value.NIL);
-
     /** The original workload. It defines the model and whether clients retry. */
     private final Workload original;
 
@@ -37,13 +31,8 @@ final class ScriptedWorkload implements Workload {
     }
 
     @Override
-    public String name() {
-        return original.name();
-    }
-
-    @Override
-    public String model() {
-        return original.model();
+    public Profile profile() {
+        return original.profile();
     }
 
     @Override
@@ -63,7 +52,7 @@ final class ScriptedWorkload implements Workload {
         for (long process : freeProcesses) {
             if (process % concurrency == step.process() % concurrency) {
                 todo.removeFirst();
-                return new Next.Do(process, new Operation(step.f(), step.key(), step.value()));
+                return new Next.Do(process, operation(step));
             }
         }
         return new Next.WaitUntil(Long.MAX_VALUE);
@@ -74,28 +63,13 @@ final class ScriptedWorkload implements Workload {
 
     @Override
     public List<Operation> finalOperations() {
-        LinkedHashSet<Value> keys = new LinkedHashSet<>();
-        if (functions().contains(TxnStep.FUNCTION)) {
-            script.forEach(step -> TxnStep.of(step.value()).forEach(one -> keys.add(one.key())));
-            return Operation.transactionsThatRead(keys);
-        }
-        script.forEach(step -> keys.add(step.key()));
-        return switch (model()) {
-            case "queue" -> ofAll(keys, "dequeue", Value.NIL);
-            case "versioned-register" -> ofAll(keys, "read", NO_VERSION);
-            // A lock stays held if its client has died, so a final acquire might never succeed.
-            case "lock" -> List.of();
-            default -> ofAll(keys, "read", Value.NIL);
-        };
+        return profile()
+                .data()
+                .readsAfter(script.stream().map(ScriptedWorkload::operation).toList());
     }
 
-    private static List<Operation> ofAll(Set<Value> keys, String f, Value value) {
-        return keys.stream().map(key -> new Operation(f, key, value)).toList();
-    }
-
-    @Override
-    public Operation finalAgain(Operation tried) {
-        return original.finalAgain(tried);
+    private static Operation operation(Scenario.Step step) {
+        return new Operation(step.f(), step.key(), step.value());
     }
 
     @Override
@@ -104,17 +78,7 @@ final class ScriptedWorkload implements Workload {
     }
 
     @Override
-    public boolean finalPhaseAsksEveryNode() {
-        return original.finalPhaseAsksEveryNode();
-    }
-
-    @Override
     public boolean isShrunk() {
         return true;
-    }
-
-    @Override
-    public Retry retry() {
-        return original.retry();
     }
 }

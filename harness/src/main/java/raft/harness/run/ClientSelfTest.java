@@ -10,13 +10,13 @@ import raft.checker.history.Value;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.cluster.Offer;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.report.RawAnswers;
 import raft.harness.run.SelfTestClients.WrongException;
 import raft.harness.workload.Operation;
+import raft.harness.workload.Workload;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +99,7 @@ final class ClientSelfTest {
     /**
      * Runs the test. No fault may be active when it starts.
      *
-     * @param functions see {@link Offer#neededBy}
+     * @param functions see {@link Workload#needs}
      * @param readyNanos how long the cluster may need for an election
      */
     static Result run(Cluster cluster, Set<String> functions, long timeoutNanos, long readyNanos)
@@ -133,7 +133,8 @@ final class ClientSelfTest {
             // Most levels of isolation allow old reads.
             return new ListSelfTest(cluster, clients, Math.max(lagNanos, readyNanos));
         }
-        return functions.containsAll(Set.of("read", "write")) && !functions.contains(Offer.VERSIONS)
+        return functions.containsAll(Set.of("read", "write"))
+                        && !functions.contains(Workload.VERSIONS)
                 ? new RegisterSelfTest(cluster, clients, lagNanos, functions.contains("cas"))
                 : null;
     }

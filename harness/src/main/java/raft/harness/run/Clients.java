@@ -54,7 +54,7 @@ final class Clients {
         this.time = time;
         this.record = record;
         this.state = state;
-        this.finalWrites = new FinalWrites(workload.model());
+        this.finalWrites = new FinalWrites(workload.profile().data());
         this.serving = new ArrayList<>(cluster.nodes());
         for (long process = 0; process < options.concurrency(); process++) {
             free.add(process);
@@ -85,7 +85,7 @@ final class Clients {
 
     /** Returns how long an operation can take with all its attempts. */
     long longestOperationNanos() {
-        return options.operationTimeoutNanos() * workload.retry().attempts;
+        return options.operationTimeoutNanos() * workload.profile().retry().attempts;
     }
 
     /**
@@ -99,7 +99,7 @@ final class Clients {
                         node == null ? nodeOf(process) : node,
                         operation,
                         options.operationTimeoutNanos(),
-                        workload.retry());
+                        workload.profile().retry());
         outstanding.put(process, time.write(chronicle -> chronicle.invoked(asked, time.now())));
         record.invoked(asked);
         finalWrites.invoked(operation);

@@ -1,9 +1,9 @@
 package raft.harness.run;
 
 import raft.checker.history.Value;
-import raft.harness.cluster.Offer;
 import raft.harness.run.SelfTestClients.WrongException;
 import raft.harness.workload.Operation;
+import raft.harness.workload.Workload;
 
 import java.util.List;
 import java.util.Set;
@@ -39,7 +39,7 @@ final class OperationsSelfTest {
     private Value last = Value.NIL;
 
     /**
-     * @param needed see {@link Offer#neededBy}
+     * @param needed see {@link Workload#needs}
      */
     OperationsSelfTest(SelfTestClients clients, Set<String> needed) {
         this.clients = clients;
@@ -50,7 +50,7 @@ final class OperationsSelfTest {
         for (String f : ORDER) {
             if (needed.contains(f)) {
                 last = clients.untilDecided(f, () -> attempt(f)).value();
-                if (f.equals("write") && needed.contains(Offer.VERSIONS)) {
+                if (f.equals("write") && needed.contains(Workload.VERSIONS)) {
                     requireVersion();
                 }
             }
@@ -70,7 +70,7 @@ final class OperationsSelfTest {
     }
 
     private Operation attempt(String f) {
-        boolean hasVersions = needed.contains(Offer.VERSIONS);
+        boolean hasVersions = needed.contains(Workload.VERSIONS);
         Value value =
                 switch (f) {
                     case "write" -> hasVersions ? Value.of(Value.NIL, ONE) : ONE;

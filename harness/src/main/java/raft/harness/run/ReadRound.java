@@ -25,7 +25,7 @@ final class ReadRound implements FinalRound {
     ReadRound(Workload workload, List<String> nodes) {
         this.workload = workload;
         for (Operation operation : workload.finalOperations()) {
-            if (workload.finalPhaseAsksEveryNode()) {
+            if (workload.profile().readsEveryNode()) {
                 nodes.forEach(node -> todo.add(new Request(operation, node)));
             } else {
                 todo.add(new Request(operation, null));
@@ -59,7 +59,8 @@ final class ReadRound implements FinalRound {
         }
         todo.addLast(
                 completion.type() == Type.INFO
-                        ? new Request(workload.finalAgain(tried.operation()), tried.node())
+                        ? new Request(
+                                workload.profile().data().again(tried.operation()), tried.node())
                         : tried);
         pauseUntilNanos = completion.timeNanos() + PAUSE_NANOS;
         return false;

@@ -10,9 +10,7 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.HistoryWriter;
-import raft.checker.model.Isolation;
 import raft.checker.model.Model;
-import raft.checker.model.Models;
 import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Exit;
@@ -267,7 +265,7 @@ public final class TestRun {
     /** Returns the operations that the run will send. */
     private List<String> operations(Cluster cluster) {
         return cluster.clientSide().offer() == null
-                ? Offer.neededBy(work.workload)
+                ? work.workload.needs()
                 : Offer.sentBy(work.workload);
     }
 
@@ -466,8 +464,8 @@ public final class TestRun {
             throws InterruptedException, IOException {
         try (var nodes = new Witness(cluster, folder.path())) {
             witness = nodes;
-            Model model = Models.named(work.workload.model());
-            if (Isolation.of(model) == null) {
+            Model model = work.workload.profile().judge();
+            if (work.workload.profile().isJudgedLive()) {
                 interpretAndCheck(cluster, history, nodes, model);
             } else {
                 // Transactions can be checked only after the run.
@@ -632,7 +630,7 @@ public final class TestRun {
                     Judges.ofAvailability(
                             availability, work.settings.time().toMillis() * 1_000_000));
         }
-        judges.add(Judges.ofHistory(Models.named(work.workload.model()), budget, foundDuringRun));
+        judges.add(Judges.ofHistory(work.workload.profile().judge(), budget, foundDuringRun));
         judges.add(Judges.DURABILITY);
         judges.add(Judges.FINAL_STATES);
         judges.addAll(policy.judges());

@@ -27,7 +27,7 @@ final class WriteRound implements FinalRound {
      */
     private record Task(Value key, @Nullable Operation readBack) {}
 
-    private record Attempt(Task task, Operation operation, int node) {}
+    private record Attempt(Task task, int node) {}
 
     private final FinalWrites writes;
     private final List<String> nodes;
@@ -55,7 +55,7 @@ final class WriteRound implements FinalRound {
         }
         Task task = todo.removeFirst();
         Operation operation = task.readBack == null ? writes.write(task.key) : task.readBack;
-        underWay.put(process, new Attempt(task, operation, node));
+        underWay.put(process, new Attempt(task, node));
         return new Request(operation, nodes.get(node));
     }
 
@@ -75,7 +75,7 @@ final class WriteRound implements FinalRound {
             return false;
         }
         underWayMax++;
-        Operation readBack = tried.task.readBack == null ? writes.readBack(tried.operation) : null;
+        Operation readBack = tried.task.readBack == null ? writes.readBack(tried.task.key) : null;
         if (readBack == null) {
             doneCount++;
         } else {

@@ -8,7 +8,6 @@ import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.TxnStep;
-import raft.checker.model.Models;
 import raft.harness.coverage.Coverage;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.Judge;
@@ -156,7 +155,7 @@ public final class SimRun {
     }
 
     private static Judge historyJudge(Scenario scenario) {
-        return Judges.ofHistory(Models.named(scenario.makeWorkload().model()), BUDGET);
+        return Judges.ofHistory(scenario.makeWorkload().profile().judge(), BUDGET);
     }
 
     private static History history(Scenario scenario, List<HistoryEvent> events) {

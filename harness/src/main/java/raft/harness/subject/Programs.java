@@ -7,6 +7,7 @@ import raft.harness.plan.Policy;
 import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
 import raft.harness.program.Contact;
+import raft.harness.program.JsonOperations;
 import raft.harness.program.Program;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.program.ProgramClusters;
@@ -23,8 +24,6 @@ public final class Programs implements Subject {
     /** The name that a run's results use for a cluster of programs. */
     public static final String KIND = "bin";
 
-    private static final Set<String> WORKLOADS =
-            Set.of("register", "cas-register", Workloads.TRANSACTIONS, "echo");
     private final Choice choice;
     private final Program program;
     private Abilities abilities = Abilities.NONE;
@@ -50,11 +49,12 @@ public final class Programs implements Subject {
     /** Returns why no program can run a workload, or "". */
     public static String refusal(String workload) {
         String name = workload.replaceFirst(":.*", "");
-        return WORKLOADS.contains(name)
+        List<String> served = Workloads.servedBy(JsonOperations.REQUESTS::contains);
+        String others = String.join(", ", served.subList(0, served.size() - 1));
+        return served.contains(name)
                 ? ""
-                : "--bin does not support the workload '"
-                        + name
-                        + "'; use register, cas-register, txn-list-append or echo";
+                : "--bin does not support the workload '%s'; use %s or %s"
+                        .formatted(name, others, served.getLast());
     }
 
     @Override

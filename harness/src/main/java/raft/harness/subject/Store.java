@@ -1,12 +1,12 @@
 package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
-import raft.harness.cluster.Offer;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.follow.FollowedCluster;
 import raft.harness.plan.Policy;
 import raft.harness.system.SystemUnderTest;
+import raft.harness.workload.Workload;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ final class Store extends InContainers {
         // A user's driver may have versions without declaring them. The self-test finds that out.
         return Subjects.whyNot(
                 driver.name(),
-                f -> driver.serves(f) || (f.equals(Offer.VERSIONS) && needsUserFiles()),
+                f -> driver.serves(f) || (f.equals(Workload.VERSIONS) && needsUserFiles()),
                 workload);
     }
 

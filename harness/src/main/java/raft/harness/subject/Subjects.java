@@ -2,6 +2,7 @@ package raft.harness.subject;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.TxnStep;
 import raft.harness.cluster.Offer;
 import raft.harness.run.PlantedBug;
 import raft.harness.workload.Workloads;
@@ -154,9 +155,10 @@ public final class Subjects {
 
     /** Returns why our own node cannot run a workload, or "". */
     public static String whyNotOurNode(String workload) {
-        return Workloads.parse(workload).name().equals(Workloads.TRANSACTIONS)
+        Workloads.Spec spec = Workloads.parse(workload);
+        return spec.needs().contains(TxnStep.FUNCTION)
                 ? "our own node has no transactions; run "
-                        + Workloads.TRANSACTIONS
+                        + spec.name()
                         + " with --bin, --compose, --run or --system etcd"
                 : "";
     }
@@ -168,7 +170,7 @@ public final class Subjects {
 
     /** Returns which operation of a workload a system lacks, or "". */
     static String whyNot(String system, Predicate<String> serves, String workload) {
-        return Offer.neededBy(Workloads.parse(workload).make(1, 1, 1)).stream()
+        return Workloads.parse(workload).needs().stream()
                 .filter(f -> !serves.test(f))
                 .findFirst()
                 .map(

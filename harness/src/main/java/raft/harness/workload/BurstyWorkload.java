@@ -15,13 +15,8 @@ final class BurstyWorkload implements Workload {
     }
 
     @Override
-    public String name() {
-        return workload.name();
-    }
-
-    @Override
-    public String model() {
-        return workload.model();
+    public Profile profile() {
+        return workload.profile();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package raft.harness.workload;
 
 import raft.checker.history.HistoryEvent;
-import raft.checker.history.Value;
 
 import java.util.List;
 import java.util.function.Function;
@@ -9,24 +8,12 @@ import java.util.function.Supplier;
 
 /** A workload whose operations come from a {@link Generator}. */
 final class GeneratedWorkload implements Workload {
-    private final Kind kind;
+    private final Profile profile;
+    private final List<String> functions;
     private final int concurrency;
     private final Generator generator;
     private final Supplier<List<Operation>> finalOperations;
     private final Function<HistoryEvent, List<Operation>> finalContinuation;
-
-    /**
-     * The fixed properties of the workload.
-     *
-     * @param readByEveryNode whether the operations of the final phase, which check the state at
-     *     the end of a run, go to every node
-     */
-    record Kind(
-            String name,
-            String model,
-            List<String> functions,
-            boolean readByEveryNode,
-            Retry retry) {}
 
     /**
      * @param finalOperations called once, when the final phase begins
@@ -34,12 +21,14 @@ final class GeneratedWorkload implements Workload {
      *     the operations that must follow
      */
     GeneratedWorkload(
-            Kind kind,
+            Profile profile,
+            List<String> functions,
             int concurrency,
             Generator generator,
             Supplier<List<Operation>> finalOperations,
             Function<HistoryEvent, List<Operation>> finalContinuation) {
-        this.kind = kind;
+        this.profile = profile;
+        this.functions = functions;
         this.concurrency = concurrency;
         this.generator = generator;
         this.finalOperations = finalOperations;
@@ -47,18 +36,13 @@ final class GeneratedWorkload implements Workload {
     }
 
     @Override
-    public String name() {
-        return kind.name;
-    }
-
-    @Override
-    public String model() {
-        return kind.model;
+    public Profile profile() {
+        return profile;
     }
 
     @Override
     public List<String> functions() {
-        return kind.functions;
+        return functions;
     }
 
     @Override
@@ -85,23 +69,5 @@ final class GeneratedWorkload implements Workload {
     @Override
     public List<Operation> finalContinuation(HistoryEvent completion) {
         return finalContinuation.apply(completion);
-    }
-
-    @Override
-    public Operation finalAgain(Operation tried) {
-        // If the unanswered acquire succeeded, nobody will release that lock. So try a new lock.
-        return tried.f().equals("acquire")
-                ? new Operation("acquire", Value.of(tried.key() + "-again"), Value.NIL)
-                : tried;
-    }
-
-    @Override
-    public boolean finalPhaseAsksEveryNode() {
-        return kind.readByEveryNode;
-    }
-
-    @Override
-    public Retry retry() {
-        return kind.retry;
     }
 }

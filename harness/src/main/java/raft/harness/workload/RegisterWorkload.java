@@ -2,8 +2,8 @@ package raft.harness.workload;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
+import raft.checker.model.Models;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +73,7 @@ public final class RegisterWorkload implements Workload {
 
     private static final int WRONG_PERCENT = 8;
 
-    private final String name;
+    private final Profile profile;
     private final int concurrency;
     private final Options options;
     private final SplittableRandom random;
@@ -95,7 +95,9 @@ public final class RegisterWorkload implements Workload {
     }
 
     RegisterWorkload(String name, long seed, int concurrency, Options options) {
-        this.name = name;
+        this.profile =
+                new Profile(
+                        name, Models.named("cas-register"), DataType.REGISTER, false, Retry.NEVER);
         this.concurrency = concurrency;
         this.options = options;
         this.casPercent = options.casPercent;
@@ -109,13 +111,8 @@ public final class RegisterWorkload implements Workload {
     }
 
     @Override
-    public String name() {
-        return name;
-    }
-
-    @Override
-    public String model() {
-        return "cas-register";
+    public Profile profile() {
+        return profile;
     }
 
     @Override
@@ -219,8 +216,6 @@ public final class RegisterWorkload implements Workload {
 
     @Override
     public List<Operation> finalOperations() {
-        List<Operation> reads = new ArrayList<>();
-        keys.all().forEach(key -> reads.add(new Operation("read", key, Value.NIL)));
-        return reads;
+        return profile.data().reads(keys.all());
     }
 }

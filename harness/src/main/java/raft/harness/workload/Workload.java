@@ -3,6 +3,7 @@ package raft.harness.workload;
 import raft.checker.history.HistoryEvent;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Decides which operations the clients run. A workload depends only on its seed and on the
@@ -10,17 +11,32 @@ import java.util.List;
  * thread-safe.
  */
 public interface Workload {
-    /** Name on the command line and in the headers of histories. */
-    String name();
+    /** A need that is no operation: reads and writes return a version, and a cas compares it. */
+    String VERSIONS = "versions";
+
+    Profile profile();
+
+    default String name() {
+        return profile().name();
+    }
 
     /** Name of the model that checks its histories. */
-    String model();
+    default String model() {
+        return profile().judge().name();
+    }
 
     /**
      * The kinds of operations that it uses, such as "read". Each must succeed at least once, or the
      * run has too little evidence.
      */
     List<String> functions();
+
+    /**
+     * Returns all that a client must serve: the {@link #functions}, and perhaps {@link #VERSIONS}.
+     */
+    default List<String> needs() {
+        return Stream.concat(functions().stream(), profile().data().needs().stream()).toList();
+    }
 
     /**
      * Returns what to do now. {@code nowNanos} counts from the workload's start.
@@ -59,27 +75,9 @@ public interface Workload {
         return List.of();
     }
 
-    /**
-     * Returns the operation to try next if the final operation {@code tried} ended with an unknown
-     * outcome.
-     */
-    default Operation finalAgain(Operation tried) {
-        return tried;
-    }
-
-    /** Whether each final operation runs once on every node, and not only once in total. */
-    default boolean finalPhaseAsksEveryNode() {
-        return false;
-    }
-
     /** Whether this workload only replays the few operations that remain after a run was shrunk. */
     default boolean isShrunk() {
         return false;
-    }
-
-    /** How clients handle operations whose outcome is unknown. */
-    default Retry retry() {
-        return Retry.NEVER;
     }
 
     /** The answer of {@link #next}. */

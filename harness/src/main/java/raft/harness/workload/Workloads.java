@@ -5,9 +5,9 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.OtherTransactions;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
+import raft.checker.model.Models;
 import raft.harness.workload.Generators.Draw;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The built-in workloads, by name. Each one has a model that checks its histories, and a final
@@ -104,6 +106,11 @@ public final class Workloads {
             }
             return entry(name).maker.make(new Draft(this, seed, concurrency, ratePerSecond));
         }
+
+        /** See {@link Workload#needs}. */
+        public List<String> needs() {
+            return make(1, 1, 1).needs();
+        }
     }
 
     private record Entry(String words, WorkloadOptions usual, Maker maker) {}
@@ -137,12 +144,19 @@ public final class Workloads {
 
     /** Names of the workloads that our own node can run. The default comes first. */
     public static List<String> names() {
-        return offered().stream().filter(name -> !name.equals(TRANSACTIONS)).toList();
+        return servedBy(need -> !need.equals("echo") && !need.equals(TxnStep.FUNCTION));
     }
 
     /** Names of all workloads except {@link #ECHO}. */
     public static List<String> offered() {
-        return NAMED.keySet().stream().filter(name -> !name.equals(ECHO)).toList();
+        return servedBy(need -> !need.equals("echo"));
+    }
+
+    /** Names of the workloads that, with their usual options, need only what a client serves. */
+    public static List<String> servedBy(Predicate<String> serves) {
+        return NAMED.keySet().stream()
+                .filter(name -> parse(name).needs().stream().allMatch(serves))
+                .toList();
     }
 
     /**
@@ -225,44 +239,36 @@ public final class Workloads {
 
     private static Workload lists(Draft draft, Retry retry) {
         return draft.readersAndWriters(
-                draft.kind("list-append", List.of("read", "append"), false, retry),
-                process -> new Operation("append", draft.keys.draw(), draft.fresh()));
+                draft.profile("list-append", DataType.LIST, false, retry), "append", draft::fresh);
     }
 
     private static Workload transactions(Draft draft) {
         var draws =
                 new TransactionDraws(draft.spec.options(), draft.keys, draft.random, draft::fresh);
+        String model = draft.spec.options().isolation().label();
         return draft.workload(
-                draft.kind(
-                        draft.spec.options().isolation().label(),
-                        List.of(TxnStep.FUNCTION),
-                        false,
-                        Retry.NEVER),
-                draft.reserve(_ -> draws.reads(), _ -> draws.mixed()),
-                () -> Operation.transactionsThatRead(draft.keys.all()),
-                _ -> List.of());
+                draft.profile(model, DataType.LISTS_IN_TRANSACTIONS, false, Retry.NEVER),
+                List.of(TxnStep.FUNCTION),
+                draft.reserve(_ -> draws.reads(), _ -> draws.mixed()));
     }
 
     private static Workload counter(Draft draft) {
         return draft.readersAndWriters(
-                draft.kind("counter", List.of("read", "increment"), false, Retry.NEVER),
-                process ->
-                        new Operation(
-                                "increment",
-                                draft.keys.draw(),
-                                Value.of(draft.random.nextInt(1, 6))));
+                draft.profile("counter", DataType.COUNTER, false, Retry.NEVER),
+                "increment",
+                () -> Value.of(draft.random.nextInt(1, 6)));
     }
 
     private static Workload set(Draft draft) {
         return draft.readersAndWriters(
-                draft.kind("set", List.of("read", "add"), true, Retry.NEVER),
-                process -> new Operation("add", draft.keys.draw(), draft.fresh()));
+                draft.profile("set", DataType.SET, true, Retry.NEVER), "add", draft::fresh);
     }
 
     private static Workload echo(Draft draft) {
         Draw draw = _ -> new Operation("echo", Value.NIL, draft.fresh());
         return draft.workload(
-                draft.kind("echo", List.of("echo"), true, Retry.NEVER),
+                draft.profile("echo", DataType.NONE, true, Retry.NEVER),
+                List.of("echo"),
                 Generators.operations(draft.random.split(), draw),
                 () -> List.of(draw.forProcess(0)),
                 _ -> List.of());
@@ -282,9 +288,10 @@ public final class Workloads {
                                 ? new Operation("enqueue", draft.keys.draw(), draft.fresh())
                                 : new Operation("dequeue", draft.keys.draw(), Value.NIL);
         return draft.workload(
-                draft.kind("queue", List.of("enqueue", "dequeue"), false, Retry.NEVER),
+                draft.profile("queue", DataType.QUEUE, false, Retry.NEVER),
+                List.of("enqueue", "dequeue"),
                 Generators.operations(draft.random.split(), draw),
-                () -> draft.ofAllKeys("dequeue"),
+                () -> DataType.QUEUE.reads(draft.keys.all()),
                 ended ->
                         ended.value() instanceof Value.Nil
                                         || !drained.add(Value.of(ended.key(), ended.value()))
@@ -296,7 +303,8 @@ public final class Workloads {
         Locks locks = new Locks(draft.keys, draft.random.split());
         Value last = Value.of("last");
         return draft.workload(
-                draft.kind("lock", List.of("acquire", "release"), false, Retry.NEVER),
+                draft.profile("lock", DataType.LOCK, false, Retry.NEVER),
+                List.of("acquire", "release"),
                 locks.around(Generators.operations(draft.random.split(), locks::draw)),
                 // The final phase uses a new lock: timed-out clients may still hold the others.
                 () -> List.of(new Operation("acquire", last, Value.NIL)),
@@ -321,11 +329,10 @@ public final class Workloads {
                                             Value.of(pair.getLast(), draft.fresh())))
                             : new Operation("write", key, Value.of(Value.NIL, draft.fresh()));
                 };
-        GeneratedWorkload.Kind kind =
-                draft.kind(
-                        "versioned-register", List.of("read", "write", "cas"), false, Retry.NEVER);
-        Value unknown = Value.of(Value.NIL, Value.NIL);
-        Generator generator = draft.readersBeside(draw, unknown);
+        Profile profile =
+                draft.profile(
+                        "versioned-register", DataType.VERSIONED_REGISTER, false, Retry.NEVER);
+        Generator generator = draft.readersBeside(draw, Value.of(Value.NIL, Value.NIL));
         Generator watching =
                 new Generator() {
                     @Override
@@ -340,14 +347,7 @@ public final class Workloads {
                         }
                     }
                 };
-        return draft.workload(
-                kind,
-                watching,
-                () ->
-                        draft.keys.all().stream()
-                                .map(key -> new Operation("read", key, unknown))
-                                .toList(),
-                ended -> List.of());
+        return draft.workload(profile, List.of("read", "write", "cas"), watching);
     }
 
     /** Everything that the built-in workloads have in common. */
@@ -380,23 +380,14 @@ public final class Workloads {
             return Value.of(++writtenCount);
         }
 
-        GeneratedWorkload.Kind kind(
-                String model, List<String> functions, boolean readByEveryNode, Retry retry) {
-            boolean onlyReads = spec.options().readPercent() == 100 && functions.contains("read");
-            return new GeneratedWorkload.Kind(
-                    spec.name(),
-                    model,
-                    onlyReads ? List.of("read") : functions,
-                    readByEveryNode,
-                    retry);
+        Profile profile(String model, DataType data, boolean readsEveryNode, Retry retry) {
+            return new Profile(spec.name(), Models.named(model), data, readsEveryNode, retry);
         }
 
-        Workload readersAndWriters(GeneratedWorkload.Kind kind, Draw write) {
-            return workload(
-                    kind,
-                    readersBeside(write, Value.NIL),
-                    () -> ofAllKeys("read"),
-                    ended -> List.of());
+        /** Returns a workload of reads and one kind of write, {@code f}. */
+        Workload readersAndWriters(Profile profile, String f, Supplier<Value> values) {
+            Draw write = _ -> new Operation(f, keys.draw(), values.get());
+            return workload(profile, List.of("read", f), readersBeside(write, Value.NIL));
         }
 
         /**
@@ -422,26 +413,33 @@ public final class Workloads {
                     Generators.operations(random.split(), either));
         }
 
+        /** Returns a workload that ends with one read of each key. */
+        Workload workload(Profile profile, List<String> functions, Generator generator) {
+            return workload(
+                    profile,
+                    functions,
+                    generator,
+                    () -> profile.data().reads(keys.all()),
+                    _ -> List.of());
+        }
+
         Workload workload(
-                GeneratedWorkload.Kind kind,
+                Profile profile,
+                List<String> functions,
                 Generator generator,
-                java.util.function.Supplier<List<Operation>> finals,
+                Supplier<List<Operation>> finals,
                 Function<HistoryEvent, List<Operation>> continuation) {
             long burstNanos = spec.options().burstMillis() * 1_000_000L;
             double rate = ratePerSecond * (burstNanos > 0 ? 2 : 1);
             Generator paced = Generators.stagger((long) (1e9 / rate), random.split(), generator);
+            boolean onlyReads = spec.options().readPercent() == 100 && functions.contains("read");
             return new GeneratedWorkload(
-                    kind,
+                    profile,
+                    onlyReads ? List.of("read") : functions,
                     concurrency,
                     burstNanos > 0 ? Generators.bursts(burstNanos, burstNanos, paced) : paced,
                     finals,
                     continuation);
-        }
-
-        List<Operation> ofAllKeys(String f) {
-            List<Operation> operations = new ArrayList<>();
-            keys.all().forEach(key -> operations.add(new Operation(f, key, Value.NIL)));
-            return operations;
         }
     }
 }

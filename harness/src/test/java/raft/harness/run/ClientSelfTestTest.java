@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
 import raft.harness.cluster.Invocation;
-import raft.harness.cluster.Offer;
+import raft.harness.workload.Workload;
 
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ final class ClientSelfTestTest {
 
     @Test
     void storeWithoutVersionsIsStoppedBeforeItCanBeAccused() throws Exception {
-        Set<String> needed = Set.of("read", "write", "cas", Offer.VERSIONS);
+        Set<String> needed = Set.of("read", "write", "cas", Workload.VERSIONS);
         assertThat(ClientSelfTest.run(cluster, needed, 500_000_000, 15_000_000_000L).wrong())
                 .contains("instead of a version and the value");
         cluster.executor = new MemoryStore()::apply;

@@ -233,9 +233,10 @@ class WorkloadsTest {
                 .hasMessage("the workload's option keys must be a number from 1 to 1000, not 'x'");
         assertThatThrownBy(() -> Workloads.parse("retries:sessions=maybe"))
                 .hasMessage("the workload's option sessions must be on or off, not 'maybe'");
-        assertThat(Workloads.parse("retries:sessions=off").make(1, 1, 1).retry())
+        assertThat(Workloads.parse("retries:sessions=off").make(1, 1, 1).profile().retry())
                 .isEqualTo(Retry.BLINDLY);
-        assertThat(Workloads.parse("retries").make(1, 1, 1).retry()).isEqualTo(Retry.IN_SESSION);
+        assertThat(Workloads.parse("retries").make(1, 1, 1).profile().retry())
+                .isEqualTo(Retry.IN_SESSION);
     }
 
     private static Operation onlyBy(Workload workload, long process) {

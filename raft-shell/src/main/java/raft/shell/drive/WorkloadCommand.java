@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import raft.checker.history.TxnStep;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 import raft.shell.command.DurationOption;
@@ -93,7 +94,7 @@ public class WorkloadCommand extends Verb {
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
-        if (!Session.canCheck(wanted) || spec.name().equals(Workloads.TRANSACTIONS)) {
+        if (!Session.canCheck(wanted) || spec.needs().contains(TxnStep.FUNCTION)) {
             throw new UsageException(
                     "the shell cannot check this workload; use './raft test --workload "
                             + wanted

@@ -79,7 +79,7 @@ final class Background {
                                         Value.of(prefix + DataText.of(operation.key())),
                                         operation.value()),
                                 timeoutNanos,
-                                workload.retry()));
+                                workload.profile().retry()));
             }
             case Workload.Next.WaitUntil(long nanos) ->
                     new Wish.Wait(

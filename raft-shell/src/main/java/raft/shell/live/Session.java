@@ -13,6 +13,8 @@ import raft.harness.sim.travel.Decision;
 import raft.harness.sim.travel.Journey;
 import raft.harness.sim.travel.JourneyFile;
 import raft.harness.subject.Subject;
+import raft.harness.workload.Workload;
+import raft.harness.workload.Workloads;
 import raft.shell.command.Home;
 
 import java.io.IOException;
@@ -299,7 +301,7 @@ public final class Session implements AutoCloseable {
      * Returns whether the workload fits the checker's model "store", which the shell always uses.
      */
     public static boolean canCheck(String workload) {
-        return !workload.startsWith("versioned");
+        return !Workloads.parse(workload).needs().contains(Workload.VERSIONS);
     }
 
     /** Starts the cluster after the run's folder was created. */
