@@ -2,6 +2,7 @@ package raft.harness.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.program.JsonOperations.Answer;
@@ -67,7 +68,22 @@ final class ClientPool implements AutoCloseable {
      * @param node the node whose program got the request, or null if that node is not to blame
      * @param body the program's answer, or null if none came
      */
-    record Reply(Answer answer, @Nullable String node, @Nullable JsonNode body) {}
+    record Reply(Answer answer, @Nullable String node, @Nullable JsonNode body) {
+        Completion.Operation completion(Invocation asked) {
+            return Completion.Operation.of(
+                    asked, answer.ending(), answer.value(), answer.detail(), node, 0, 0);
+        }
+
+        /** Returns the store's answer, or the program's if the program has not passed it on. */
+        @Nullable String raw() {
+            if (!(body instanceof ObjectNode fields)) {
+                return null;
+            }
+            return fields.path("raw").isString()
+                    ? fields.path("raw").asString()
+                    : fields.deepCopy().without(List.of("in_reply_to", "msg_id")).toString();
+        }
+    }
 
     /**
      * Why a program has failed.

@@ -108,6 +108,11 @@ final class ClientProbes {
         return firstWriteMillis.get();
     }
 
+    /** Returns the body of the client's init_ok. */
+    JsonNode initOk() {
+        return pool.initOk();
+    }
+
     private List<Probe> probes(String node) {
         return Probe.of(functions, FIRST_KEY + pool.names().indexOf(node));
     }

@@ -2,16 +2,9 @@ package raft.harness.program;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
-import raft.harness.cluster.Offer;
-import raft.harness.cluster.Outcomes.Ending;
-import raft.harness.program.ClientPool.Reply;
 import raft.harness.system.SystemClients;
-
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -26,10 +19,10 @@ import java.util.function.Consumer;
  * Runs operations through the user's client program, which forwards them to the store under test.
  * The program gets the same JSON lines as a {@code --bin} program.
  *
- * <p>This class chooses the node for each operation. {@link ClientPool} has the running programs,
- * and {@link ClientProbes} finds out at the start what they can do.
+ * <p>{@link ClientPool} has the running programs, {@link ClientProbes} finds out at the start what
+ * they can do, and {@link ClientRouting} chooses the node for each operation.
  */
-public final class ClientPrograms implements SystemClients, ClientSide {
+public final class ClientPrograms implements SystemClients {
     /** A JVM on a busy machine can need more than ten seconds. */
     private static final long INIT_MILLIS = 30_000;
 
@@ -41,16 +34,12 @@ public final class ClientPrograms implements SystemClients, ClientSide {
     private final Program program;
     private final ClientPool pool;
     private final ClientProbes probes;
-    private final List<String> names;
+    private final ClientRouting routing;
     private final Consumer<Completion> sink;
     private final Consumer<String> remarks;
 
-    /** Redirects writes from one node to another, after the node has not taken one. */
-    private final Map<String, String> writeTo = new ConcurrentHashMap<>();
-
     private final Map<Long, String> rawAnswers = new ConcurrentHashMap<>();
     private final Set<String> remarked = ConcurrentHashMap.newKeySet();
-    private volatile String lastWriter = "";
     private volatile boolean begun;
 
     /**
@@ -71,7 +60,7 @@ public final class ClientPrograms implements SystemClients, ClientSide {
         this.sink = sink;
         this.remarks = remarks;
         this.pool = new ClientPool(program, nodes, folder, INIT_MILLIS, this::remark);
-        this.names = pool.names();
+        this.routing = new ClientRouting(pool, () -> begun);
         this.probes =
                 new ClientProbes(
                         pool,
@@ -79,9 +68,9 @@ public final class ClientPrograms implements SystemClients, ClientSide {
                         folder,
                         functions,
                         (invocation, result) ->
-                                run(
+                                routing.run(
                                         invocation,
-                                        reply -> result.accept(completion(invocation, reply))));
+                                        reply -> result.accept(reply.completion(invocation))));
     }
 
     @Override
@@ -90,14 +79,14 @@ public final class ClientPrograms implements SystemClients, ClientSide {
         begun = true;
     }
 
-    @Override
-    public void startFor(int concurrency) throws InterruptedException {
+    /** Starts the programs that a load of {@code concurrency} logical clients begins with. */
+    void startFor(int concurrency) throws InterruptedException {
         int share =
                 Math.clamp(
-                        Math.ceilDiv(concurrency, names.size()),
+                        Math.ceilDiv(concurrency, pool.names().size()),
                         FIRST_PROGRAMS_MIN,
                         FIRST_PROGRAMS_MAX);
-        String writer = lastWriter;
+        String writer = routing.lastWriter();
         pool.startFor(
                 concurrency,
                 node -> Math.min(concurrency, node.equals(writer) ? FIRST_PROGRAMS_MAX : share));
@@ -109,90 +98,15 @@ public final class ClientPrograms implements SystemClients, ClientSide {
         if (invocation.isRead()) {
             pool.expectReads();
         }
-        run(
+        routing.run(
                 invocation,
                 reply -> {
-                    rawAnswers.compute(invocation.process(), (_, _) -> raw(reply.body()));
-                    sink.accept(completion(invocation, reply));
+                    rawAnswers.compute(invocation.process(), (_, _) -> reply.raw());
+                    sink.accept(reply.completion(invocation));
                 });
     }
 
-    private void run(Invocation invocation, Consumer<Reply> result) {
-        String own = invocation.node();
-        if (invocation.isRead()) {
-            read(own, invocation, System.nanoTime() + invocation.timeoutNanos(), result);
-            return;
-        }
-        String node = writeTo.getOrDefault(own, own);
-        pool.ask(
-                node,
-                invocation,
-                reply -> {
-                    wrote(own, node, reply);
-                    result.accept(reply);
-                });
-    }
-
-    /** Asks one node after the other while they refuse, until the deadline is near. */
-    private void read(String node, Invocation asked, long deadline, Consumer<Reply> result) {
-        pool.ask(
-                node,
-                asked,
-                reply -> {
-                    String next = after(node);
-                    long leftNanos = deadline - System.nanoTime();
-                    if (reply.answer().another()
-                            && !next.equals(asked.node())
-                            && leftNanos > asked.timeoutNanos() / 10) {
-                        read(next, within(leftNanos, asked), deadline, result);
-                    } else {
-                        result.accept(reply);
-                    }
-                });
-    }
-
-    private static Invocation within(long nanos, Invocation read) {
-        return new Invocation(
-                read.process(), read.node(), read.f(), read.key(), read.value(), nanos);
-    }
-
-    private void wrote(String own, String node, Reply reply) {
-        Ending ending = reply.answer().ending();
-        if (ending == Ending.DONE) {
-            lastWriter = node;
-        } else if (reply.answer().another()) {
-            writeTo.put(own, after(node));
-        } else if (begun
-                && ending != Ending.REFUSED
-                && ending != Ending.COMPARE_FAILED
-                && ending != Ending.NOT_SUPPORTED) {
-            // A leader that is cut off never says so. Look for its successor.
-            writeTo.replace(own, node, after(node));
-        }
-    }
-
-    private String after(String node) {
-        return names.get((names.indexOf(node) + 1) % names.size());
-    }
-
-    private static Completion.Operation completion(Invocation invocation, Reply reply) {
-        JsonOperations.Answer answer = reply.answer();
-        return Completion.Operation.of(
-                invocation, answer.ending(), answer.value(), answer.detail(), reply.node(), 0, 0);
-    }
-
-    /** Returns the store's answer. If the program has not passed it on, returns the program's. */
-    private static @Nullable String raw(@Nullable JsonNode body) {
-        if (!(body instanceof ObjectNode fields)) {
-            return null;
-        }
-        return fields.path("raw").isString()
-                ? fields.path("raw").asString()
-                : fields.deepCopy().without(List.of("in_reply_to", "msg_id")).toString();
-    }
-
-    @Override
-    public @Nullable String takeRawAnswer(long process) {
+    @Nullable String takeRawAnswer(long process) {
         return rawAnswers.remove(process);
     }
 
@@ -203,48 +117,17 @@ public final class ClientPrograms implements SystemClients, ClientSide {
         }
     }
 
-    /** Returns the node that has acknowledged the latest write, or "". */
-    String lastWriter() {
-        return lastWriter;
+    ClientRouting routing() {
+        return routing;
     }
 
-    /**
-     * Returns whether one node took the first writes of all clients, because the others refused
-     * them. Call it after {@link #awaitAnswers}.
-     */
-    boolean hasOneWriter() {
-        return names.size() > 1
-                && names.stream().map(node -> writeTo.getOrDefault(node, node)).distinct().count()
-                        == 1;
-    }
-
-    @Override
-    public Offer offer() {
-        return probes.offer();
-    }
-
-    /** Returns false if the client has declared its operations, and "status" is not among them. */
-    boolean mayAnswerStatus() {
-        return probes.mayHave("status");
-    }
-
-    @Override
-    public long firstWriteMillis() {
-        return probes.firstWriteMillis();
-    }
-
-    @Override
-    public boolean handlesTimeouts() {
-        return pool.initOk().path("kit").asBoolean(false);
+    /** Returns what the start has found out about the client. */
+    ClientProbes probes() {
+        return probes;
     }
 
     @Override
     public void close() {
         pool.close();
-    }
-
-    /** Returns the body of the client's init_ok. */
-    JsonNode initOk() {
-        return pool.initOk();
     }
 }

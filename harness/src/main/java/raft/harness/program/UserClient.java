@@ -36,7 +36,7 @@ public final class UserClient {
     private List<String> launcher = List.of();
 
     /** Not null if the node that takes the writes counts as the leader. */
-    private volatile @Nullable ClientPrograms writes;
+    private volatile @Nullable ClientRouting writes;
 
     private final @Nullable LeaderQuestion leader;
     private Path folder = Path.of("");
@@ -124,7 +124,7 @@ public final class UserClient {
         @Override
         public void awaitAnswers(long timeoutMillis) throws IOException, InterruptedException {
             programs.awaitAnswers(timeoutMillis);
-            if (programs.mayAnswerStatus() && asking.isAnswered()) {
+            if (programs.probes().mayHave("status") && asking.isAnswered()) {
                 states = asking;
                 return;
             }
@@ -133,8 +133,8 @@ public final class UserClient {
             FileTools.deleteTree(folder.resolve("clients/status"));
             if (leader != null) {
                 leader.awaitLeader(nodes, LEADER_MILLIS);
-            } else if (infersLeader && programs.hasOneWriter()) {
-                writes = programs;
+            } else if (infersLeader && programs.routing().hasOneWriter()) {
+                writes = programs.routing();
             }
         }
 
@@ -144,22 +144,22 @@ public final class UserClient {
                     client.inside(launcher),
                     nodes,
                     folder.resolve("clients/admin"),
-                    programs.initOk());
+                    programs.probes().initOk());
         }
 
         @Override
         public boolean handlesTimeouts() {
-            return programs.handlesTimeouts();
+            return programs.probes().initOk().path("kit").asBoolean(false);
         }
 
         @Override
         public long firstWriteMillis() {
-            return programs.firstWriteMillis();
+            return programs.probes().firstWriteMillis();
         }
 
         @Override
         public Offer offer() {
-            return programs.offer();
+            return programs.probes().offer();
         }
 
         @Override
@@ -194,7 +194,7 @@ public final class UserClient {
         if (asking != null) {
             return asking.ask(node, patience);
         }
-        ClientPrograms watched = writes;
+        ClientRouting watched = writes;
         if (watched != null) {
             boolean leads = watched.lastWriter().equals(node);
             String role = leads ? "leader" : "follower";

@@ -94,8 +94,8 @@ final class ClientProgramsTest {
         String declaration = "answer['operations'] = ['read', 'write']; assert kind != 'cas'";
         try (ClientPrograms clients = clients(declaration)) {
             clients.awaitAnswers(20_000);
-            assertThat(clients.offer().operations()).containsOnly("read", "write");
-            assertThat(clients.mayAnswerStatus()).isFalse();
+            assertThat(clients.probes().offer().operations()).containsOnly("read", "write");
+            assertThat(clients.probes().mayHave("status")).isFalse();
         }
     }
 
@@ -103,12 +103,12 @@ final class ClientProgramsTest {
     void clientThatDeclaresNothingIsProbed() throws Exception {
         try (ClientPrograms clients = clients("pass")) {
             clients.awaitAnswers(20_000);
-            assertThat(clients.offer().operations()).containsOnly("read", "write", "cas");
+            assertThat(clients.probes().offer().operations()).containsOnly("read", "write", "cas");
         }
         try (ClientPrograms clients =
                 clients("if kind == 'cas': answer.update(type='error', code=10)")) {
             clients.awaitAnswers(20_000);
-            assertThat(clients.offer().operations()).containsOnly("read", "write");
+            assertThat(clients.probes().offer().operations()).containsOnly("read", "write");
         }
     }
 
@@ -129,7 +129,7 @@ final class ClientProgramsTest {
         try (ClientPrograms clients = clients("if kind == 'init': time.sleep(1)")) {
             long begin = System.nanoTime();
             clients.awaitAnswers(20_000);
-            assertThat(clients.firstWriteMillis())
+            assertThat(clients.probes().firstWriteMillis())
                     .isBetween(0L, (System.nanoTime() - begin) / 1_000_000 - 1_000);
         }
     }
