@@ -1,6 +1,5 @@
 package raft.harness.run;
 
-import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
@@ -56,12 +55,7 @@ final class ActiveFaults {
         }
     }
 
-    private final Cluster cluster;
-    private final boolean isStorm;
-    private final long stuckNanos;
-    private final Timeline time;
-    private final RunRecord record;
-    private final ClusterState state;
+    private final Run run;
 
     /** Every fault that was injected, by id. Healed faults stay here. */
     private final Map<Long, Fault> injected = new HashMap<>();
@@ -74,22 +68,8 @@ final class ActiveFaults {
     /** The last time at which an injection or a heal was in progress. */
     private long changedMillis;
 
-    /**
-     * @param stuckNanos how long a bare majority may make no progress
-     */
-    ActiveFaults(
-            Cluster cluster,
-            boolean isStorm,
-            long stuckNanos,
-            Timeline time,
-            RunRecord record,
-            ClusterState state) {
-        this.cluster = cluster;
-        this.isStorm = isStorm;
-        this.stuckNanos = stuckNanos;
-        this.time = time;
-        this.record = record;
-        this.state = state;
+    ActiveFaults(Run run) {
+        this.run = run;
     }
 
     // ---- Injecting and healing ----
@@ -97,20 +77,20 @@ final class ActiveFaults {
     void inject(PlannedFault planned, long endMillis) {
         ActiveFault resolved =
                 new ActiveFault(
-                        planned.id(), planned.kind().label(), planned.resolve(state.view()));
-        Fault fault = new Fault(planned, resolved, state.mark(planned.until()), endMillis);
+                        planned.id(), planned.kind().label(), planned.resolve(run.state.view()));
+        Fault fault = new Fault(planned, resolved, run.state.mark(planned.until()), endMillis);
         injected.put(planned.id(), fault);
         installing.put(planned.id(), fault);
-        record.faultAsked(
+        run.record.faultAsked(
                 planned,
                 resolved,
-                state.leader(),
-                state.leaderTerm(),
-                state.mustElect(resolved.action()),
+                run.state.leader(),
+                run.state.leaderTerm(),
+                run.state.mustElect(resolved.action()),
                 planned.target() == Target.LEADER
-                        && state.leader() == null
-                        && cluster.nodes().size() > 1,
-                time.now());
+                        && run.state.leader() == null
+                        && run.cluster.nodes().size() > 1,
+                run.now());
         ask(fault, true);
     }
 
@@ -118,60 +98,60 @@ final class ActiveFaults {
         long id = fault.planned.id();
         inForce.remove(id);
         healing.put(id, fault);
-        record.healAsked(id, state.leaderTerm(), time.now());
+        run.record.healAsked(id, run.state.leaderTerm(), run.now());
         ask(fault, false);
     }
 
     /** Skips a fault that targets the leader if this cluster cannot tell which node leads. */
     private void ask(Fault fault, boolean injects) {
-        time.write(chronicle -> chronicle.faultAsked(fault.resolved, injects, time.now()));
-        if (fault.planned.target() == Target.LEADER && !cluster.whyNoLeader().isEmpty()) {
-            FaultOutcome why = Findings.of(FaultOutcome.Status.SKIPPED, cluster.whyNoLeader());
+        run.write(chronicle -> chronicle.faultAsked(fault.resolved, injects, run.now()));
+        if (fault.planned.target() == Target.LEADER && !run.cluster.whyNoLeader().isEmpty()) {
+            FaultOutcome why = Findings.of(FaultOutcome.Status.SKIPPED, run.cluster.whyNoLeader());
             changed(new Completion.FaultChange(fault.planned.id(), injects, why));
         } else if (injects) {
-            cluster.inject(fault.resolved);
+            run.cluster.inject(fault.resolved);
         } else {
-            cluster.heal(fault.resolved);
+            run.cluster.heal(fault.resolved);
         }
     }
 
     /** Records the end of an injection or a heal. */
     void changed(Completion.FaultChange change) {
         Fault fault = fault(change.faultId());
-        time.write(
+        run.write(
                 chronicle ->
-                        change.injected() && record.missedLeader(change)
+                        change.injected() && run.record.missedLeader(change)
                                 ? chronicle.leaderMissed(
-                                        fault.resolved, change.outcome(), time.now())
+                                        fault.resolved, change.outcome(), run.now())
                                 : chronicle.faultChanged(
                                         fault.resolved,
                                         change.injected(),
                                         change.outcome(),
-                                        time.now()));
+                                        run.now()));
         if ((change.injected() ? installing : healing).remove(change.faultId()) == null) {
             throw new IllegalStateException("unexpected result for a fault: " + change);
         }
-        record.faultChanged(change, time.now());
+        run.record.faultChanged(change, run.now());
         if (change.injected()) {
             started(fault, change.outcome().status() == FaultOutcome.Status.SKIPPED);
         } else {
-            state.faultEnded(change.faultId(), time.now());
-            state.beginRecovery(time.now());
+            run.state.faultEnded(change.faultId(), run.now());
+            run.state.beginRecovery(run.now());
         }
     }
 
     private void started(Fault fault, boolean wasSkipped) {
         PlannedFault planned = fault.planned;
-        state.faultStarted(planned.id(), wasSkipped ? null : fault.resolved.action());
+        run.state.faultStarted(planned.id(), wasSkipped ? null : fault.resolved.action());
         // A fault that is not proven may be partly active, so it is healed like the others.
         inForce.put(planned.id(), fault);
         if (planned.kind() == FaultKind.PARTITION_BARE_MAJORITY) {
-            state.beginRecovery(time.now());
+            run.state.beginRecovery(run.now());
         }
         // In containers, injecting and proving a fault can take a second. So keep the fault for at
         // least half its duration from now. Otherwise a short fault would end before it had any
         // effect.
-        long earliestMillis = time.now() / 1_000_000 + planned.durationMillis() / 2;
+        long earliestMillis = run.now() / 1_000_000 + planned.durationMillis() / 2;
         if (earliestMillis > fault.earliestEndMillis) {
             fault.earliestEndMillis = earliestMillis;
             fault.isExtended = true;
@@ -201,12 +181,12 @@ final class ActiveFaults {
             if (fault.earliestEndMillis > nowMillis) {
                 nextMillis = Math.min(nextMillis, fault.earliestEndMillis);
             } else if (awaitsMajority(fault)) {
-                if (time.now() - changedMillis * 1_000_000 >= stuckNanos) {
+                if (run.now() - changedMillis * 1_000_000 >= run.options.finalPhaseNanos()) {
                     giveUpOnMajority(fault);
                 }
             } else if (latestMillis <= nowMillis
-                    || !state.canSee(until)
-                    || state.happened(until, fault.untilMark)) {
+                    || !run.state.canSee(until)
+                    || run.state.happened(until, fault.untilMark)) {
                 heal(fault);
             } else {
                 nextMillis = Math.min(nextMillis, latestMillis);
@@ -220,9 +200,9 @@ final class ActiveFaults {
      * the event impossible.
      */
     private long untilPatienceMillis() {
-        return isStorm
+        return run.plan.isStorm()
                 ? Math.clamp(
-                        4 * state.firstLeaderMillis(),
+                        4 * run.state.firstLeaderMillis(),
                         STORM_PATIENCE_MILLIS_MIN,
                         UNTIL_PATIENCE_MILLIS)
                 : UNTIL_PATIENCE_MILLIS;
@@ -235,18 +215,18 @@ final class ActiveFaults {
 
     private boolean awaitsMajority(Fault fault) {
         return fault.planned.kind() == FaultKind.PARTITION_BARE_MAJORITY
-                && state.isRecovering()
-                && record.stuckNanos == 0;
+                && run.state.isRecovering()
+                && run.record.stuckNanos == 0;
     }
 
     private void giveUpOnMajority(Fault fault) {
         boolean isAlone = inForce.size() == 1 && installing.isEmpty() && healing.isEmpty();
         if (isAlone
-                && state.hasWrittenInVain()
-                && record.hadDataAt(time.now())
-                && 2 * state.away().size() < cluster.nodes().size()) {
-            record.stuckNanos = stuckNanos;
-            record.stuckWithout = state.away().stream().sorted().toList();
+                && run.state.hasWrittenInVain()
+                && run.record.hadDataAt(run.now())
+                && 2 * run.state.away().size() < run.cluster.nodes().size()) {
+            run.record.stuckNanos = run.options.finalPhaseNanos();
+            run.record.stuckWithout = run.state.away().stream().sorted().toList();
         } else {
             heal(fault);
         }
@@ -259,7 +239,7 @@ final class ActiveFaults {
 
     /** Counts a fault as active again if its heal is unproven, but a second heal may be proven. */
     void reopenUnprovenHeals() {
-        for (RunRecord.FaultRecord seen : record.faults()) {
+        for (RunRecord.FaultRecord seen : run.record.faults()) {
             Fault fault = fault(seen.planned.id());
             if (isProvenByAnswers(fault) && seen.wasLeftInForce()) {
                 inForce.put(seen.planned.id(), fault);
@@ -286,7 +266,7 @@ final class ActiveFaults {
     // ---- Questions ----
 
     long patienceNanos() {
-        return Math.max(PATIENCE_NANOS, cluster.longestRestartMillis() * 1_000_000);
+        return Math.max(PATIENCE_NANOS, run.cluster.longestRestartMillis() * 1_000_000);
     }
 
     boolean hasInjectedAny() {
@@ -307,7 +287,7 @@ final class ActiveFaults {
 
     /** Returns whether a fault is past its planned end. */
     boolean isAnyOverdue() {
-        long nowMillis = time.now() / 1_000_000;
+        long nowMillis = run.now() / 1_000_000;
         return inForce.values().stream().anyMatch(fault -> fault.earliestEndMillis <= nowMillis);
     }
 

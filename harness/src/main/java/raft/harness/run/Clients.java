@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
-import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes;
@@ -25,12 +24,8 @@ import java.util.Map;
  * starts and ends here.
  */
 final class Clients {
-    private final Cluster cluster;
+    private final Run run;
     private final Workload workload;
-    private final Interpreter.Options options;
-    private final Timeline time;
-    private final RunRecord record;
-    private final ClusterState state;
     private final FinalWrites finalWrites;
 
     /** Processes without an outstanding operation, in ascending order. */
@@ -41,22 +36,12 @@ final class Clients {
     /** The members that clients use. */
     private final List<String> serving;
 
-    Clients(
-            Cluster cluster,
-            Workload workload,
-            Interpreter.Options options,
-            Timeline time,
-            RunRecord record,
-            ClusterState state) {
-        this.cluster = cluster;
+    Clients(Run run, Workload workload) {
+        this.run = run;
         this.workload = workload;
-        this.options = options;
-        this.time = time;
-        this.record = record;
-        this.state = state;
         this.finalWrites = new FinalWrites(workload.profile().data());
-        this.serving = new ArrayList<>(cluster.nodes());
-        for (long process = 0; process < options.concurrency(); process++) {
+        this.serving = new ArrayList<>(run.cluster.nodes());
+        for (long process = 0; process < run.options.concurrency(); process++) {
             free.add(process);
         }
     }
@@ -75,7 +60,7 @@ final class Clients {
 
     /** Stops asking the nodes that still refuse clients after all faults are healed. */
     void avoidRefusingNodes() {
-        serving.removeAll(cluster.refusing());
+        serving.removeAll(run.cluster.refusing());
     }
 
     /** Returns the writes that fit what the clients have done so far. */
@@ -85,7 +70,7 @@ final class Clients {
 
     /** Returns how long an operation can take with all its attempts. */
     long longestOperationNanos() {
-        return options.operationTimeoutNanos() * workload.profile().retry().attempts;
+        return run.options.operationTimeoutNanos() * workload.profile().retry().attempts;
     }
 
     /**
@@ -98,22 +83,22 @@ final class Clients {
                         process,
                         node == null ? nodeOf(process) : node,
                         operation,
-                        options.operationTimeoutNanos(),
+                        run.options.operationTimeoutNanos(),
                         workload.profile().retry());
-        outstanding.put(process, time.write(chronicle -> chronicle.invoked(asked, time.now())));
-        record.invoked(asked);
+        outstanding.put(process, run.write(chronicle -> chronicle.invoked(asked, run.now())));
+        run.record.invoked(asked);
         finalWrites.invoked(operation);
-        cluster.invoke(asked);
+        run.cluster.invoke(asked);
     }
 
     private String nodeOf(long process) {
-        return serving.get((int) (process % options.concurrency() % serving.size()));
+        return serving.get((int) (process % run.options.concurrency() % serving.size()));
     }
 
     /** Records the end of an operation, and returns its event in the history. */
     HistoryEvent ended(Completion.Operation ended) {
         Invocation asked = ended.invocation();
-        HistoryEvent event = time.write(chronicle -> chronicle.ended(ended, time.now()));
+        HistoryEvent event = run.write(chronicle -> chronicle.ended(ended, run.now()));
         HistoryEvent invocation = outstanding.remove(asked.process());
         if (invocation == null) {
             throw new IllegalStateException(
@@ -121,16 +106,17 @@ final class Clients {
         }
         // After "info", the operation may still take effect at any time. So this client continues
         // as a new process.
-        long process = asked.process() + (ended.type() == Type.INFO ? options.concurrency() : 0);
+        long process =
+                asked.process() + (ended.type() == Type.INFO ? run.options.concurrency() : 0);
         int insertionPoint = -Collections.binarySearch(free, process) - 1;
         free.add(insertionPoint, process);
-        record.completed(event, invocation, asked.isRead());
+        run.record.completed(event, invocation, asked.isRead());
         finalWrites.completed(event);
         if (!asked.isRead()) {
             if (event.type() == Type.OK) {
-                state.acknowledged();
+                run.state.acknowledged();
             }
-            state.writeEnded(RunRecord.isDecided(event), time.now());
+            run.state.writeEnded(RunRecord.isDecided(event), run.now());
         }
         avoidUnsupportedCas(event);
         workload.completed(event);
@@ -147,7 +133,7 @@ final class Clients {
                 && event.value() instanceof Value.Seq(List<Value> pair)) {
             if (pair.getFirst() instanceof Value.Nil) {
                 workload.writeFirstValues();
-            } else if (record.decided("cas") == 0) {
+            } else if (run.record.decided("cas") == 0) {
                 workload.dropCas();
             }
         }

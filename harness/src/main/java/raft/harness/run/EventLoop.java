@@ -4,10 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
-import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.judge.RunRecord;
 
 import java.io.IOException;
 import java.util.List;
@@ -25,10 +23,7 @@ final class EventLoop {
 
     private static final long PROGRESS_EVERY_NANOS = 5_000_000_000L;
 
-    private final Cluster cluster;
-    private final Timeline time;
-    private final RunRecord record;
-    private final ClusterState state;
+    private final Run run;
     private final Clients clients;
     private final FaultSchedule schedule;
     private final ActiveFaults faults;
@@ -40,19 +35,13 @@ final class EventLoop {
     private long nextProgressNanos;
 
     EventLoop(
-            Cluster cluster,
-            Timeline time,
-            RunRecord record,
-            ClusterState state,
+            Run run,
             Clients clients,
             FaultSchedule schedule,
             ActiveFaults faults,
             Interpreter.Observer observer,
             Consumer<String> progress) {
-        this.cluster = cluster;
-        this.time = time;
-        this.record = record;
-        this.state = state;
+        this.run = run;
         this.clients = clients;
         this.schedule = schedule;
         this.faults = faults;
@@ -65,7 +54,7 @@ final class EventLoop {
      * if an operation ended, otherwise null.
      */
     @Nullable HistoryEvent take(long deadlineNanos) throws InterruptedException {
-        return switch (time.poll(deadlineNanos)) {
+        return switch (run.poll(deadlineNanos)) {
             case null -> null;
             case Completion.Operation operation -> clients.ended(operation);
             case Completion.FaultChange change -> {
@@ -84,40 +73,39 @@ final class EventLoop {
      * which to call this method again.
      */
     long look() {
-        if (!observing && time.now() >= nextObserveNanos) {
+        if (!observing && run.now() >= nextObserveNanos) {
             observing = true;
             nextObserveNanos =
-                    time.now()
-                            + (schedule.awaitsEvent() ? OBSERVE_SOON_NANOS : OBSERVE_EVERY_NANOS);
-            cluster.observe();
+                    run.now() + (schedule.awaitsEvent() ? OBSERVE_SOON_NANOS : OBSERVE_EVERY_NANOS);
+            run.cluster.observe();
         }
-        if (time.now() >= nextProgressNanos) {
-            nextProgressNanos = time.now() + PROGRESS_EVERY_NANOS;
+        if (run.now() >= nextProgressNanos) {
+            nextProgressNanos = run.now() + PROGRESS_EVERY_NANOS;
             progress.accept(progressLine());
         }
         return observing ? nextProgressNanos : Math.min(nextObserveNanos, nextProgressNanos);
     }
 
     void observeSoon() {
-        nextObserveNanos = Math.min(nextObserveNanos, time.now() + OBSERVE_SOON_NANOS);
+        nextObserveNanos = Math.min(nextObserveNanos, run.now() + OBSERVE_SOON_NANOS);
     }
 
     private String progressLine() {
         List<String> kinds = faults.inForce().map(fault -> fault.kind().label()).toList();
         String leader =
-                state.leader() != null
+                run.state.leader() != null
                         ? "  "
-                                + state.leader()
+                                + run.state.leader()
                                 + " leads"
-                                + (state.countsTerms() ? "" : " term " + state.leaderTerm())
-                        : state.seesTerms() ? "  no leader" : "";
+                                + (run.state.countsTerms() ? "" : " term " + run.state.leaderTerm())
+                        : run.state.seesTerms() ? "  no leader" : "";
         // The line fits into 80 columns with one active fault.
         return String.format(
                 "%3d s  %d ok %d failed %d unknown%s  %s",
-                time.now() / 1_000_000_000,
-                record.count(Type.OK),
-                record.count(Type.FAIL),
-                record.count(Type.INFO),
+                run.now() / 1_000_000_000,
+                run.record.count(Type.OK),
+                run.record.count(Type.FAIL),
+                run.record.count(Type.INFO),
                 leader,
                 kinds.isEmpty() ? "no fault" : String.join(", ", kinds));
     }
@@ -125,20 +113,21 @@ final class EventLoop {
     private void observed(List<NodeStatus> nodes) {
         List<String> serving = clients.serving();
         observing = false;
-        record.observed(time.now(), nodes);
-        record.laggards()
+        run.record.observed(run.now(), nodes);
+        run.record
+                .laggards()
                 .observed(
-                        time.now(),
+                        run.now(),
                         nodes.stream().filter(node -> serving.contains(node.node())).toList(),
-                        !record.hasActiveFault());
+                        !run.record.hasActiveFault());
         try {
-            observer.observed(time.now(), nodes);
-            if (state.awaitsLogLines()) {
-                state.logged(observer.newLogLines());
+            observer.observed(run.now(), nodes);
+            if (run.state.awaitsLogLines()) {
+                run.state.logged(observer.newLogLines());
             }
         } catch (IOException e) {
             throw new Interpreter.RecordingFailedException(e);
         }
-        state.observed(nodes, time.now());
+        run.state.observed(nodes, run.now());
     }
 }

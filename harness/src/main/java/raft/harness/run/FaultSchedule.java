@@ -1,10 +1,7 @@
 package raft.harness.run;
 
-import raft.harness.cluster.Cluster;
-import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
-import raft.harness.judge.RunRecord;
 
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -20,12 +17,7 @@ final class FaultSchedule {
     private static final long FIRST_WRITE_PATIENCE_MILLIS = 15_000;
     private static final long POSTPONE_STEP_MILLIS = 20;
 
-    private final Cluster cluster;
-    private final boolean isStorm;
-    private final long stuckNanos;
-    private final Timeline time;
-    private final RunRecord record;
-    private final ClusterState state;
+    private final Run run;
     private final ActiveFaults active;
     private final ArrayDeque<PlannedFault> waiting;
 
@@ -38,34 +30,19 @@ final class FaultSchedule {
 
     private long postponedMillis;
 
-    /**
-     * @param stuckNanos how long a cluster may make no progress between two faults
-     */
-    FaultSchedule(
-            Cluster cluster,
-            FaultPlan plan,
-            long stuckNanos,
-            Timeline time,
-            RunRecord record,
-            ClusterState state,
-            ActiveFaults active) {
-        this.cluster = cluster;
-        this.isStorm = plan.isStorm();
-        this.stuckNanos = stuckNanos;
-        this.time = time;
-        this.record = record;
-        this.state = state;
+    FaultSchedule(Run run, ActiveFaults active) {
+        this.run = run;
         this.active = active;
-        this.waiting = new ArrayDeque<>(plan.faults());
+        this.waiting = new ArrayDeque<>(run.plan.faults());
     }
 
     /** Starts and ends the faults that are due. Returns the time at which to check again. */
     long advance() {
-        long nowMillis = time.now() / 1_000_000;
+        long nowMillis = run.now() / 1_000_000;
         postpone(nowMillis);
         while (!waiting.isEmpty() && nextStartMillis() <= nowMillis) {
             PlannedFault fault = waiting.removeFirst();
-            long mark = state.mark(fault.trigger());
+            long mark = run.state.mark(fault.trigger());
             if (isTriggered(fault, mark)) {
                 active.inject(fault, fault.endMillis() + postponedMillis);
             } else {
@@ -93,7 +70,7 @@ final class FaultSchedule {
     /** Drops the faults that have not started, and records those that should have. */
     void end() {
         // A storm has more faults than the fastest cluster can get.
-        record.neverStarted(
+        run.record.neverStarted(
                 hasStormBegun()
                         ? List.of()
                         : Stream.concat(waiting.stream(), armed.keySet().stream()).toList());
@@ -102,7 +79,7 @@ final class FaultSchedule {
     }
 
     private boolean hasStormBegun() {
-        return isStorm && active.hasInjectedAny();
+        return run.plan.isStorm() && active.hasInjectedAny();
     }
 
     private void injectTriggered(long nowMillis) {
@@ -127,8 +104,8 @@ final class FaultSchedule {
      * also waits until a leader is known, so that it does not hit a follower.
      */
     private boolean isTriggered(PlannedFault fault, long mark) {
-        return state.happened(fault.trigger(), mark)
-                && !(fault.target().needsLeader() && state.awaitsLeader());
+        return run.state.happened(fault.trigger(), mark)
+                && !(fault.target().needsLeader() && run.state.awaitsLeader());
     }
 
     /**
@@ -142,11 +119,12 @@ final class FaultSchedule {
         }
         long lateMillis = nowMillis - next.startMillis();
         boolean recovers = awaitsRecovery();
-        if (recovers && time.now() - state.recoveringSinceNanos() >= stuckNanos) {
-            if (!state.hasWrittenInVain()) {
+        if (recovers
+                && run.now() - run.state.recoveringSinceNanos() >= run.options.finalPhaseNanos()) {
+            if (!run.state.hasWrittenInVain()) {
                 return;
             }
-            record.stuckNanos = stuckNanos;
+            run.record.stuckNanos = run.options.finalPhaseNanos();
         }
         if (recovers
                 || (lateMillis < FIRST_WRITE_PATIENCE_MILLIS && awaitsFirstWrite(next))
@@ -161,10 +139,10 @@ final class FaultSchedule {
      * Returns whether the next fault must wait because no write has succeeded since the last heal.
      */
     private boolean awaitsRecovery() {
-        return cluster.mustRecover()
-                && state.isRecovering()
+        return run.cluster.mustRecover()
+                && run.state.isRecovering()
                 && active.unhealed().findAny().isEmpty()
-                && record.hadDataAt(time.now());
+                && run.record.hadDataAt(run.now());
     }
 
     /**
@@ -172,11 +150,11 @@ final class FaultSchedule {
      * fault planned for time 0 never waits.
      */
     private boolean awaitsFirstWrite(PlannedFault next) {
-        return cluster.startsSlowly()
+        return run.cluster.startsSlowly()
                 && !active.hasInjectedAny()
                 && next.startMillis() > 0
                 && next.trigger().equals(Trigger.TIME)
-                && !record.hadDataAt(time.now());
+                && !run.record.hadDataAt(run.now());
     }
 
     /**
@@ -206,7 +184,7 @@ final class FaultSchedule {
     private boolean awaitsRestart(PlannedFault next) {
         return active.restarting()
                 .filter(earlier -> earlier.endMillis() <= next.startMillis())
-                .map(earlier -> time.now() - record.lastAskedNanos(earlier.id()))
+                .map(earlier -> run.now() - run.record.lastAskedNanos(earlier.id()))
                 .anyMatch(waitedNanos -> waitedNanos < active.patienceNanos());
     }
 }

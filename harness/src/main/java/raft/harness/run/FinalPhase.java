@@ -19,36 +19,27 @@ final class FinalPhase {
     /** A round that makes progress may take this many times as long as one that makes none. */
     private static final int ROUND_PATIENCES_MAX = 10;
 
+    private final Run run;
     private final EventLoop loop;
     private final Clients clients;
-    private final Timeline time;
-    private final RunRecord record;
     private final BooleanSupplier stopRequested;
 
-    FinalPhase(
-            EventLoop loop,
-            Clients clients,
-            Timeline time,
-            RunRecord record,
-            BooleanSupplier stopRequested) {
+    FinalPhase(Run run, EventLoop loop, Clients clients, BooleanSupplier stopRequested) {
+        this.run = run;
         this.loop = loop;
         this.clients = clients;
-        this.time = time;
-        this.record = record;
         this.stopRequested = stopRequested;
     }
 
-    /**
-     * @param patienceNanos how long the cluster may make no progress
-     */
-    void run(Workload workload, long patienceNanos) throws InterruptedException {
+    void run(Workload workload) throws InterruptedException {
+        long patienceNanos = run.options.finalPhaseNanos();
         List<String> nodes = clients.serving();
-        record.finalReads = runRound(new ReadRound(workload, nodes), patienceNanos);
-        if (record.finalReads.isComplete()) {
-            record.beginFinalWrites(time.now());
+        run.record.finalReads = runRound(new ReadRound(workload, nodes), patienceNanos);
+        if (run.record.finalReads.isComplete()) {
+            run.record.beginFinalWrites(run.now());
             // Each node gets its turn twice, even if all others let their clients wait.
             long turnsNanos = 2L * nodes.size() * clients.longestOperationNanos();
-            record.finalWrites =
+            run.record.finalWrites =
                     runRound(
                             new WriteRound(clients.finalWrites(), nodes),
                             Math.max(patienceNanos, turnsNanos));
@@ -59,21 +50,21 @@ final class FinalPhase {
     /** Runs a round until it is complete, or has made no progress for {@code patienceNanos}. */
     private RunRecord.Tally runRound(FinalRound round, long patienceNanos)
             throws InterruptedException {
-        long latestNanos = time.now() + ROUND_PATIENCES_MAX * patienceNanos;
-        long stuckAtNanos = time.now() + patienceNanos;
+        long latestNanos = run.now() + ROUND_PATIENCES_MAX * patienceNanos;
+        long stuckAtNanos = run.now() + patienceNanos;
         while (!round.tally().isComplete()
-                && time.now() < latestNanos
+                && run.now() < latestNanos
                 && !stopRequested.getAsBoolean()) {
-            if (time.now() >= stuckAtNanos) {
-                record.stuckNanos = patienceNanos;
+            if (run.now() >= stuckAtNanos) {
+                run.record.stuckNanos = patienceNanos;
                 break;
             }
             startRequests(round);
             loop.look();
             HistoryEvent ended =
-                    loop.take(Math.min(stuckAtNanos, time.now() + FinalRound.PAUSE_NANOS));
+                    loop.take(Math.min(stuckAtNanos, run.now() + FinalRound.PAUSE_NANOS));
             if (ended != null && round.ended(ended)) {
-                stuckAtNanos = time.now() + patienceNanos;
+                stuckAtNanos = run.now() + patienceNanos;
             }
         }
         return round.tally();
@@ -82,7 +73,7 @@ final class FinalPhase {
     private void startRequests(FinalRound round) {
         while (!clients.free().isEmpty()) {
             long process = clients.free().getFirst();
-            FinalRound.Request next = round.next(process, time.now());
+            FinalRound.Request next = round.next(process, run.now());
             if (next == null) {
                 return;
             }
@@ -95,16 +86,16 @@ final class FinalPhase {
      * after the first observation if no node reports a hash of its state.
      */
     private void compareStates() throws InterruptedException {
-        long deadlineNanos = time.now() + STATES_PATIENCE_NANOS;
-        long lookedBefore = record.observationCount();
-        while (time.now() < deadlineNanos && !stopRequested.getAsBoolean()) {
-            if (record.observationCount() > lookedBefore) {
-                FinalStates states = new FinalStates(record.lastStatus(), clients.serving());
-                record.compared(states);
+        long deadlineNanos = run.now() + STATES_PATIENCE_NANOS;
+        long lookedBefore = run.record.observationCount();
+        while (run.now() < deadlineNanos && !stopRequested.getAsBoolean()) {
+            if (run.record.observationCount() > lookedBefore) {
+                FinalStates states = new FinalStates(run.record.lastStatus(), clients.serving());
+                run.record.compared(states);
                 if (!states.isTold() || states.isComplete()) {
                     return;
                 }
-                lookedBefore = record.observationCount();
+                lookedBefore = run.record.observationCount();
             }
             loop.observeSoon();
             long wakeNanos = loop.look();

@@ -82,12 +82,9 @@ public final class Interpreter {
         }
     }
 
-    private final Cluster cluster;
     private final Workload workload;
-    private final Options options;
     private final BooleanSupplier stopRequested;
-    private final RunRecord record = new RunRecord();
-    private final Timeline time;
+    private final Run run;
     private final Clients clients;
     private final ActiveFaults faults;
     private final FaultSchedule schedule;
@@ -107,20 +104,13 @@ public final class Interpreter {
             Observer observer,
             Consumer<String> progress,
             BooleanSupplier stopRequested) {
-        this.cluster = cluster;
         this.workload = workload;
-        this.options = options;
         this.stopRequested = stopRequested;
-        var state = new ClusterState(cluster.nodes(), plan);
-        long stuckNanos = options.finalPhaseNanos;
-        time = new Timeline(cluster, history);
-        clients = new Clients(cluster, workload, options, time, record, state);
-        faults = new ActiveFaults(cluster, plan.isStorm(), stuckNanos, time, record, state);
-        schedule = new FaultSchedule(cluster, plan, stuckNanos, time, record, state, faults);
-        loop =
-                new EventLoop(
-                        cluster, time, record, state, clients, schedule, faults, observer,
-                        progress);
+        run = new Run(cluster, plan, options, history);
+        clients = new Clients(run, workload);
+        faults = new ActiveFaults(run);
+        schedule = new FaultSchedule(run, faults);
+        loop = new EventLoop(run, clients, schedule, faults, observer, progress);
     }
 
     /**
@@ -131,19 +121,20 @@ public final class Interpreter {
      *     stays readable
      */
     public RunRecord run() throws InterruptedException {
-        time.start();
+        run.start();
         runWorkload();
-        record.workloadNanos = time.now();
-        if (!stopRequested.getAsBoolean() && record.stuckNanos == 0) {
+        run.record.workloadNanos = run.now();
+        if (!stopRequested.getAsBoolean() && run.record.stuckNanos == 0) {
             endFaults();
-            new FinalPhase(loop, clients, time, record, stopRequested)
-                    .run(workload, options.finalPhaseNanos);
+            new FinalPhase(run, loop, clients, stopRequested).run(workload);
         }
-        record.standstill =
-                record.stuckNanos > 0 ? cluster.standstill(Set.copyOf(record.stuckWithout)) : "";
-        drain(time.now() + clients.longestOperationNanos() + 1_000_000_000L);
-        record.ended(time.now());
-        return record;
+        run.record.standstill =
+                run.record.stuckNanos > 0
+                        ? run.cluster.standstill(Set.copyOf(run.record.stuckWithout))
+                        : "";
+        drain(run.now() + clients.longestOperationNanos() + 1_000_000_000L);
+        run.record.ended(run.now());
+        return run.record;
     }
 
     /**
@@ -151,24 +142,24 @@ public final class Interpreter {
      * useful if {@link #run} failed.
      */
     public RunRecord record() {
-        return record;
+        return run.record;
     }
 
     private void runWorkload() throws InterruptedException {
         while (!stopRequested.getAsBoolean()) {
             long wakeNanos = schedule.advance();
-            long endNanos = options.runNanos + schedule.postponedNanos();
+            long endNanos = run.options.runNanos + schedule.postponedNanos();
             if (faults.awaitsMajority()) {
-                endNanos = Math.max(endNanos, time.now() + EventLoop.OBSERVE_EVERY_NANOS);
+                endNanos = Math.max(endNanos, run.now() + EventLoop.OBSERVE_EVERY_NANOS);
             }
-            if (time.now() >= endNanos || record.stuckNanos > 0) {
+            if (run.now() >= endNanos || run.record.stuckNanos > 0) {
                 return;
             }
             wakeNanos = Math.min(Math.min(wakeNanos, endNanos), loop.look());
-            switch (workload.next(time.now(), clients.free())) {
+            switch (workload.next(run.now(), clients.free())) {
                 case Workload.Next.Do(long process, Operation operation) -> {
                     clients.invoke(process, operation, null);
-                    loop.take(time.now());
+                    loop.take(run.now());
                 }
                 case Workload.Next.WaitUntil(long nanos) -> loop.take(Math.min(wakeNanos, nanos));
             }
@@ -187,17 +178,17 @@ public final class Interpreter {
         heal(fault -> fault.kind().family() != FaultKind.Family.MEMBERSHIP);
         faults.reopenUnprovenHeals();
         heal(fault -> true);
-        cluster.healAll();
+        run.cluster.healAll();
         clients.avoidRefusingNodes();
-        record.healed(time.now());
+        run.record.healed(run.now());
     }
 
     private void heal(Predicate<PlannedFault> which) throws InterruptedException {
-        long deadlineNanos = time.now() + faults.patienceNanos();
-        while (faults.unhealed().anyMatch(which) && time.now() < deadlineNanos) {
+        long deadlineNanos = run.now() + faults.patienceNanos();
+        while (faults.unhealed().anyMatch(which) && run.now() < deadlineNanos) {
             faults.healNow(which);
             loop.look();
-            loop.take(Math.min(deadlineNanos, time.now() + EventLoop.OBSERVE_EVERY_NANOS));
+            loop.take(Math.min(deadlineNanos, run.now() + EventLoop.OBSERVE_EVERY_NANOS));
         }
     }
 
@@ -206,7 +197,7 @@ public final class Interpreter {
      * history without a completion, which counts as "info".
      */
     private void drain(long deadlineNanos) throws InterruptedException {
-        while (clients.isAnyBusy() && time.now() < deadlineNanos) {
+        while (clients.isAnyBusy() && run.now() < deadlineNanos) {
             loop.take(deadlineNanos);
         }
     }

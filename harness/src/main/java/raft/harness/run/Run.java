@@ -6,22 +6,39 @@ import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Chronicle;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
+import raft.harness.faults.FaultPlan;
+import raft.harness.judge.RunRecord;
 
 import java.io.IOException;
 import java.util.function.Function;
 
-/** The time of a run, which counts from the start of the workload, and the order of its history. */
-final class Timeline {
+/**
+ * What the parts of the {@link Interpreter} share. This class owns the run's time, which counts
+ * from the start of the workload, and the order of its history.
+ */
+final class Run {
     /** The run wakes up this often to notice a request to stop. */
     private static final long POLL_NANOS_MAX = 200_000_000L;
 
-    private final Cluster cluster;
+    final Cluster cluster;
+    final FaultPlan plan;
+    final Interpreter.Options options;
+    final RunRecord record = new RunRecord();
+    final ClusterState state;
+
     private final Interpreter.EventLog history;
     private final Chronicle chronicle = new Chronicle();
     private long startNanos;
 
-    Timeline(Cluster cluster, Interpreter.EventLog history) {
+    Run(
+            Cluster cluster,
+            FaultPlan plan,
+            Interpreter.Options options,
+            Interpreter.EventLog history) {
         this.cluster = cluster;
+        this.plan = plan;
+        this.options = options;
+        this.state = new ClusterState(cluster.nodes(), plan);
         this.history = history;
     }
 
