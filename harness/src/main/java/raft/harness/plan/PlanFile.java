@@ -34,6 +34,8 @@ public final class PlanFile {
     /** Older versions lack some fields, which get default values. */
     private static final int SCHEMA = FileFormat.PLAN.version();
 
+    private static final int SCHEMA_WITH_STORM = 4;
+
     record Document(
             int schema,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean storm,
@@ -57,17 +59,19 @@ public final class PlanFile {
                         .toList());
     }
 
-    /** Returns a file's optional field "storm". Null leaves it out, as in most plans. */
+    /** Returns a file's field "storm". Null leaves it out. */
     public static @Nullable Boolean stormField(FaultPlan plan) {
-        return plan.isStorm() || awaitsRecovery(plan.faults()) ? plan.isStorm() : null;
+        return plan.isStorm() ? true : null;
     }
 
     /**
-     * Returns the plan that a file means. Files of earlier releases lack the field "storm", and
-     * users may leave it out. Such a plan is a storm if a fault waits for "recovered".
+     * Returns the plan that a plan file or a scenario file means. Older versions of both lack the
+     * field "storm". Such a plan is a storm if a fault waits for "recovered".
      */
-    public static FaultPlan plan(List<PlannedFault> faults, @Nullable Boolean storm) {
-        return new FaultPlan(faults, storm == null ? awaitsRecovery(faults) : storm);
+    public static FaultPlan plan(int schema, List<PlannedFault> faults, @Nullable Boolean storm) {
+        return new FaultPlan(
+                faults,
+                storm != null ? storm : schema < SCHEMA_WITH_STORM && awaitsRecovery(faults));
     }
 
     private static boolean awaitsRecovery(List<PlannedFault> faults) {
@@ -127,7 +131,7 @@ public final class PlanFile {
             }
         }
         try {
-            return plan(faults, document.storm);
+            return plan(document.schema, faults, document.storm);
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }

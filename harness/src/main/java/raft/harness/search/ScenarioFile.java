@@ -148,6 +148,7 @@ public final class ScenarioFile {
             return new Scenario(
                     document.options,
                     PlanFile.plan(
+                            document.schema,
                             document.faults.stream().map(line -> line.fault(members)).toList(),
                             document.storm),
                     document.runNanos,

@@ -631,7 +631,7 @@ final class TestRunTest {
     void planInTheDocumentIsTheRecipeThatItDescribes() throws Exception {
         String document = Files.readString(ProjectFolder.find().resolve("docs/faults.md"));
         Path file = root.resolve("p.json");
-        int start = document.indexOf("{\"schema\": 3");
+        int start = document.indexOf("{\"schema\": 4");
         Files.writeString(file, document.substring(start, document.indexOf("```", start)));
         assertThat(PlanFile.read(file, NODES).faults())
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields(

@@ -28,21 +28,26 @@ final class StoredStormTest {
     @TempDir Path folder;
 
     private FaultPlan read(String field, String trigger) throws IOException {
+        return read(4, field, trigger);
+    }
+
+    private FaultPlan read(int schema, String field, String trigger) throws IOException {
         String text =
                 """
-                {"schema": 3, %s "faults": [
+                {"schema": %d, %s "faults": [
                   {"id": 1, "kind": "kill-one", "startMillis": 1, "endMillis": 2},
                   {"id": 2, "kind": "kill-one", "startMillis": 3, "endMillis": 4, "trigger": "%s"}
                 ]}
                 """
-                        .formatted(field, trigger);
+                        .formatted(schema, field, trigger);
         return PlanFile.read(Files.writeString(folder.resolve("plan.json"), text), NODES);
     }
 
     @Test
-    void withoutTheFieldAFaultThatWaitsForRecoveryMakesAStorm() throws IOException {
-        assertThat(read("", "fault 1 recovered").isStorm()).isTrue();
-        assertThat(read("", "fault 1 ended").isStorm()).isFalse();
+    void onlyInOlderFilesAFaultThatWaitsForRecoveryMakesAStorm() throws IOException {
+        assertThat(read(3, "", "fault 1 recovered").isStorm()).isTrue();
+        assertThat(read(3, "", "fault 1 ended").isStorm()).isFalse();
+        assertThat(read(4, "", "fault 1 recovered").isStorm()).isFalse();
     }
 
     @ParameterizedTest
@@ -76,10 +81,10 @@ final class StoredStormTest {
     }
 
     @Test
-    void generatedStormMeansTheSameWithoutTheField() {
+    void generatedStormMeansTheSameInAnOlderFile() {
         for (long seed = 1; seed <= 500; seed++) {
             FaultPlan plan = Storm.search(seed, NODES, EnumSet.allOf(FaultKind.class), 10 * seed);
-            assertThat(PlanFile.plan(plan.faults(), null)).isEqualTo(plan);
+            assertThat(PlanFile.plan(3, plan.faults(), null)).isEqualTo(plan);
         }
     }
 
