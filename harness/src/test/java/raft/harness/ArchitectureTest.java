@@ -46,6 +46,7 @@ final class ArchitectureTest {
                 "docker | faults cluster system protocol base client docker.engine host",
                 "plan | checker.history faults workload judge",
                 "coverage | judge",
+                "links | faults plan",
                 "run | base checker checker.history checker.model faults workload cluster judge"
                         + " plan report",
                 "follow | checker.history cluster system host run report",

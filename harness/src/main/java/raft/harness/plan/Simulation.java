@@ -30,6 +30,7 @@ public final class Simulation {
                     "coverage",
                     "faults",
                     "judge",
+                    "links",
                     "plan",
                     "protocol",
                     "run",

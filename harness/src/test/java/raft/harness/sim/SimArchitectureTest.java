@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 
 /** The simulated world must not use anything that could make two runs of the same seed differ. */
 final class SimArchitectureTest {
-    private static final JavaClasses SIM =
+    private static final JavaClasses HARNESS =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackages("raft.harness.sim");
+                    .importPackages("raft.harness");
 
     /** The iteration order of these collections changes with every start of the JVM. */
     private static final DescribedPredicate<JavaMethodCall> UNORDERED =
@@ -35,7 +35,7 @@ final class SimArchitectureTest {
     void simulatedWorldIsDeterministic() {
         noClasses()
                 .that()
-                .resideInAPackage("raft.harness.sim.world")
+                .resideInAnyPackage("raft.harness.sim.world", "raft.harness.links")
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()
@@ -63,7 +63,7 @@ final class SimArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .resideInAPackage("java.time..")
-                .check(SIM);
+                .check(HARNESS);
     }
 
     @Test
@@ -75,6 +75,6 @@ final class SimArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "raft.core", "raft.kv", "raft.storage", "raft.harness.sim.world")
-                .check(SIM);
+                .check(HARNESS);
     }
 }

@@ -5,6 +5,7 @@ import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
+import raft.harness.links.LinkFaults;
 import raft.harness.program.Abilities;
 import raft.harness.program.ProcessStates;
 

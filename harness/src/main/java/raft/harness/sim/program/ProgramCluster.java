@@ -19,6 +19,7 @@ import raft.harness.judge.Judgment;
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.Rules;
 import raft.harness.judge.SelfChecking;
+import raft.harness.links.LinkFaults;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.program.Contact;
@@ -82,6 +83,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
 
     private final TreeMap<String, ProgramNode> nodesByName = new TreeMap<>();
     private final LinkFaults links = new LinkFaults();
+    private final HeldMessages holds = new HeldMessages(links);
     final RaftMessages raftMessages;
     final RaftRules rules =
             new RaftRules((rule, words) -> Judgment.violation(rule, words).at(utcMillis()));
@@ -280,6 +282,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     @Override
     public void healAll() {
         links.healAll();
+        holds.healAll();
         machines().healAll();
         for (ProgramNode node : nodes) {
             if (node.pauseCount > 0) {
@@ -525,16 +528,14 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         Link link = new Link(from.name, to.name);
         long nth = sentCounts.merge(link, 1L, Long::sum);
         long draw = Keyed.key(settings.seed(), Purpose.NETWORK, from.number, to.number, nth);
-        LinkFaults.Passage passage = links.passage(link, message.line().length(), draw, now);
+        LinkFaults.Passage passage =
+                links.passage(link, message.line().length(), draw, now, _ -> {});
         var network = settings.network();
         boolean lost =
                 passage.isLost()
                         || (!isQuiet()
                                 && Keyed.permille(Keyed.part(draw, 1), network.lossPermille()));
-        lost =
-                lost
-                        || !links.passesHolds(
-                                link, new Event.Delivery(to, message, hard.electionCount()));
+        lost = lost || !holds.passes(link, new Event.Delivery(to, message, hard.electionCount()));
         if (isMute()
                 && traffic.sent(
                         from.number, to.number, !lost && to.ready && to.pauseCount == 0, now)) {
@@ -596,21 +597,22 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
             writtenBeforeBare = writtenCount;
         }
         if (injects) {
-            String words = links.inject(fault, nowNanos());
-            if (fault.action() instanceof FaultAction.PacketHold) {
+            links.inject(fault, nowNanos());
+            if (fault.action() instanceof FaultAction.PacketHold hold) {
+                holds.inject(fault, hold);
                 agenda.removeIf(
                         event ->
                                 event.what() instanceof Event.Delivery delivery
-                                        && !links.passesHolds(
+                                        && !holds.passes(
                                                 new Link(
                                                         delivery.message().from(),
                                                         delivery.to().name),
                                                 delivery));
             }
-            return words;
+            return "all messages pass through the lab, which now applies " + fault.action();
         }
         int count = 0;
-        for (Event.Delivery held : links.held(fault)) {
+        for (Event.Delivery held : holds.heal(fault)) {
             long draw = Keyed.key(settings.seed(), Purpose.LATE, fault.id(), 0, ++count);
             long delay =
                     Keyed.between(
@@ -622,7 +624,10 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
             messages.sent(nowNanos(), held.message().line(), nowNanos() + delay);
             later(delay, held);
         }
-        return links.heal(fault);
+        LinkFaults.Effect effect = links.heal(fault);
+        return effect == null
+                ? "the links had been healed before"
+                : "the links work again; the fault affected " + effect;
     }
 
     private long delay(long draw) {

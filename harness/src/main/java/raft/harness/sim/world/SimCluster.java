@@ -23,6 +23,7 @@ import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Rules;
+import raft.harness.links.LinkFaults;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.SimOptions;
@@ -448,7 +449,7 @@ public final class SimCluster implements Steppable {
             encoding.check(message);
         }
         if (quiet) {
-            if (faults.passage(from.number, receiver.number, message, draw).lateNanos() < 0) {
+            if (faults.passage(from, receiver, message, draw).isLost()) {
                 record(from, receiver, message, -1); // An injected fault dropped the message.
                 return;
             }
@@ -460,8 +461,8 @@ public final class SimCluster implements Steppable {
             record(from, receiver, message, -1);
             return;
         }
-        SimFaults.Passage passage = faults.passage(from.number, receiver.number, message, draw);
-        if (passage.lateNanos() < 0) {
+        LinkFaults.Passage passage = faults.passage(from, receiver, message, draw);
+        if (passage.isLost()) {
             record(from, receiver, message, -1);
             return;
         }

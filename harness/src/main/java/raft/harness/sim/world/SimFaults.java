@@ -11,13 +11,16 @@ import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Link;
 import raft.harness.judge.Rules;
+import raft.harness.links.LinkFaults;
+import raft.harness.links.LinkFaults.Passage;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.SimulatedFaults;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 
 /**
@@ -43,45 +46,14 @@ final class SimFaults {
     /** Size of a message without its entries. */
     private static final int MESSAGE_BYTES = 64;
 
-    /**
-     * A slow link drops messages that would wait longer than this in its queue, as a real link
-     * does.
-     */
-    private static final long QUEUE_NANOS_MAX = 2_000_000_000L;
-
     private final SimCluster world;
     private final List<SimNode> nodes;
     private final SimAdministration administration;
 
-    private final TreeMap<Long, Active> activeFaults = new TreeMap<>();
-
-    /** How many faults cut each link, by sender and receiver. */
-    private final int[][] cutCount;
-
-    /** The faults that affect the messages of each link, by sender and receiver. */
-    private final List<List<List<Active>>> onLinks = new ArrayList<>();
-
-    /** When each link with limited bandwidth will be free again, by sender and receiver. */
-    private final long[][] linkBusyUntilNanos;
+    private final LinkFaults linkFaults = new LinkFaults();
+    private final Set<Long> activeIds = new TreeSet<>();
 
     private long drawCount;
-
-    /** An active fault and its effect so far. */
-    static final class Active {
-        final ActiveFault fault;
-        final long sinceNanos;
-
-        /** Number of messages on the fault's links, affected or not. */
-        long passedCount;
-
-        /** Number of messages that the fault affected. */
-        long concernedCount;
-
-        Active(ActiveFault fault, long sinceNanos) {
-            this.fault = fault;
-            this.sinceNanos = sinceNanos;
-        }
-    }
 
     /**
      * The injection or healing of a fault.
@@ -95,14 +67,6 @@ final class SimFaults {
         this.world = world;
         this.nodes = nodes;
         this.administration = new SimAdministration(world);
-
-        this.cutCount = new int[nodes.size()][nodes.size()];
-        this.linkBusyUntilNanos = new long[nodes.size()][nodes.size()];
-        for (int from = 0; from < nodes.size(); from++) {
-            List<List<Active>> ofSender = new ArrayList<>();
-            nodes.forEach(ignored -> ofSender.add(new ArrayList<>()));
-            onLinks.add(ofSender);
-        }
     }
 
     boolean removesLost() {
@@ -111,11 +75,8 @@ final class SimFaults {
 
     /** Heals all link, clock and disk faults at once. Reports no results. */
     void clear() {
-        for (int[] row : cutCount) {
-            java.util.Arrays.fill(row, 0);
-        }
-        onLinks.forEach(ofSender -> ofSender.forEach(List::clear));
-        activeFaults.clear();
+        linkFaults.healAll();
+        activeIds.clear();
         administration.clear();
         for (SimNode node : nodes) {
             node.trueTime();
@@ -127,7 +88,7 @@ final class SimFaults {
 
     /** Adds a fault that the user injected by hand. {@link #change} will heal it. */
     void adopt(ActiveFault fault) {
-        activeFaults.put(fault.id(), new Active(fault, world.nowNanos()));
+        activeIds.add(fault.id());
     }
 
     // ---- Injecting and healing ----
@@ -147,18 +108,13 @@ final class SimFaults {
         List<String> evidence = new ArrayList<>();
         Status status = Status.INSTALLED;
         if (change.injected) {
-            Active active =
-                    activeFaults.computeIfAbsent(
-                            fault.id(), ignored -> new Active(fault, world.nowNanos()));
-            status = install(active, change, evidence);
+            activeIds.add(fault.id());
+            status = install(change, evidence);
             if (status == null) {
                 return; // A later step reports the result.
             }
-        } else {
-            Active active = activeFaults.remove(fault.id());
-            if (active != null) {
-                heal(active, evidence);
-            }
+        } else if (activeIds.remove(fault.id())) {
+            heal(fault, evidence);
         }
         done(change, status, evidence);
     }
@@ -187,14 +143,15 @@ final class SimFaults {
     }
 
     /** Injects a fault, or runs one step of it. Returns null if more steps follow. */
-    private @Nullable Status install(Active active, Change change, List<String> evidence) {
-        switch (active.fault.action()) {
+    private @Nullable Status install(Change change, List<String> evidence) {
+        ActiveFault fault = change.fault;
+        switch (fault.action()) {
             case FaultAction.Cut(List<Link> links) -> {
-                cut(links, 1);
+                linkFaults.inject(fault, world.nowNanos());
                 evidence.add(links.size() + " links drop every message");
             }
             case FaultAction.Flap(List<Link> links, long periodMillis) -> {
-                onLinks(links, active, true);
+                linkFaults.inject(fault, world.nowNanos());
                 evidence.add(
                         links.size()
                                 + " links switch between cut and working every "
@@ -202,7 +159,7 @@ final class SimFaults {
                                 + " ms");
             }
             case FaultAction.Packets packets -> {
-                onLinks(packets.links(), active, true);
+                linkFaults.inject(fault, world.nowNanos());
                 evidence.add("from now on: " + packets);
             }
             case FaultAction.Kill(List<String> names) ->
@@ -278,25 +235,23 @@ final class SimFaults {
             case FaultAction.FailedSync(List<String> names) -> {
                 return failSync(change, named(names), evidence);
             }
-            default -> throw new IllegalStateException("not simulated: " + active.fault.action());
+            case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
+                    throw new IllegalStateException("not simulated: " + fault.action());
+            case FaultAction.Membership _, FaultAction.RaftCommand _ ->
+                    throw new IllegalStateException(
+                            "a job of the administration: " + fault.action());
         }
         return Status.INSTALLED;
     }
 
-    private void heal(Active active, List<String> evidence) {
-        switch (active.fault.action()) {
+    private void heal(ActiveFault fault, List<String> evidence) {
+        switch (fault.action()) {
             case FaultAction.Cut(List<Link> links) -> {
-                cut(links, -1);
+                linkFaults.heal(fault);
                 evidence.add(links.size() + " links work again");
             }
-            case FaultAction.Flap(List<Link> links, long periodMillis) -> {
-                onLinks(links, active, false);
-                evidence.add(seen(active, "dropped") + "; the links work again");
-            }
-            case FaultAction.Packets packets -> {
-                onLinks(packets.links(), active, false);
-                evidence.add(seen(active, "affected") + "; the links work again");
-            }
+            case FaultAction.Flap _ -> evidence.add(healLinks(fault, "dropped"));
+            case FaultAction.Packets _ -> evidence.add(healLinks(fault, "affected"));
             case FaultAction.Kill(List<String> names) -> release(names, evidence);
             case FaultAction.Stop(List<String> names) -> release(names, evidence);
             case FaultAction.LostWrites(List<String> names, int keptPercent) ->
@@ -340,7 +295,11 @@ final class SimFaults {
                     named(damage.nodes()).forEach(node -> evidence.add(world.start(node)));
             case FaultAction.FailedSync(List<String> names) ->
                     named(names).forEach(node -> evidence.add(world.start(node)));
-            default -> throw new IllegalStateException("not simulated: " + active.fault.action());
+            case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
+                    throw new IllegalStateException("not simulated: " + fault.action());
+            case FaultAction.Membership _, FaultAction.RaftCommand _ ->
+                    throw new IllegalStateException(
+                            "a job of the administration: " + fault.action());
         }
     }
 
@@ -348,128 +307,42 @@ final class SimFaults {
         return names.stream().map(world::nodeNamed).toList();
     }
 
-    private static String seen(Active active, String verb) {
-        return active.concernedCount + " of " + active.passedCount + " messages were " + verb;
-    }
-
     // ---- Links ----
 
-    private void cut(List<Link> links, int step) {
-        for (Link link : links) {
-            cutCount[world.nodeNamed(link.from()).number][world.nodeNamed(link.to()).number] +=
-                    step;
-        }
-    }
-
-    private void onLinks(List<Link> links, Active active, boolean add) {
-        for (Link link : links) {
-            List<Active> there =
-                    onLinks.get(world.nodeNamed(link.from()).number)
-                            .get(world.nodeNamed(link.to()).number);
-            if (add) {
-                there.add(active);
-            } else {
-                there.remove(active);
-            }
-        }
+    private String healLinks(ActiveFault fault, String verb) {
+        return linkFaults.heal(fault) + " were " + verb + "; the links work again";
     }
 
     /**
-     * What faults do to a message.
-     *
-     * @param lateNanos additional delay; -1 if the message is lost
-     * @param twice whether the message arrives twice
-     */
-    record Passage(long lateNanos, boolean twice) {
-        static final Passage FREE = new Passage(0, false);
-        static final Passage LOST = new Passage(-1, false);
-    }
-
-    /**
-     * Returns what the active faults do to a message.
+     * Returns what the active faults do to a message. A message on a cut link reaches no other
+     * fault, so it uses no bandwidth.
      *
      * @param draw random number of this message
      */
-    Passage passage(int from, int to, Message message, long draw) {
-        if (cutCount[from][to] > 0) {
-            return Passage.LOST;
-        }
-        List<Active> there = onLinks.get(from).get(to);
-        if (there.isEmpty()) {
-            return Passage.FREE;
-        }
-        long late = 0;
-        boolean twice = false;
-        for (Active active : there) {
-            active.passedCount++;
-            long part = Keyed.part(draw, 100 + (int) active.fault.id());
-            int share = Keyed.below(part, 100);
-            long more = 0;
-            boolean concerned = true;
-            switch (active.fault.action()) {
-                case FaultAction.Flap(List<Link> links, long periodMillis) -> {
-                    long since = world.nowNanos() - active.sinceNanos;
-                    concerned = since / (periodMillis * 500_000L) % 2 == 0;
-                    more = concerned ? -1 : 0;
-                }
-                case FaultAction.PacketLoss loss -> {
-                    concerned = share < loss.percent();
-                    more = concerned ? -1 : 0;
-                }
-                case FaultAction.PacketDelay delay -> {
-                    long jitter = delay.jitterMillis() * 1_000_000L;
-                    long middle = delay.delayMillis() * 1_000_000L;
-                    more = Math.max(0, Keyed.between(part, middle - jitter, middle + jitter + 1));
-                }
-                case FaultAction.PacketDuplication duplication -> {
-                    concerned = share < duplication.percent();
-                    twice |= concerned;
-                }
-                case FaultAction.PacketReordering reordering -> {
-                    concerned = share < reordering.percent();
-                    more = concerned ? reordering.delayMillis() * 1_000_000L : 0;
-                }
-                case FaultAction.PacketCorruption corruption -> {
-                    concerned = share < corruption.percent();
-                    more = concerned ? -1 : 0;
-                    if (concerned) {
-                        String accepted = Corruption.accepted(message, Keyed.part(part, 1));
-                        if (!accepted.isEmpty()) {
-                            world.watch.broken(Rules.CORRUPTION, accepted);
-                        }
-                    }
-                }
-                case FaultAction.PacketRate rate -> more = queued(from, to, message, rate);
-                default -> throw new IllegalStateException("not a fault of links: " + active.fault);
-            }
-            if (concerned) {
-                active.concernedCount++;
-            }
-            if (more < 0) {
-                return Passage.LOST;
-            }
-            late += more;
-        }
-        return new Passage(late, twice);
+    Passage passage(SimNode from, SimNode to, Message message, long draw) {
+        Link link = new Link(from.id.name(), to.id.name());
+        return linkFaults.isCut(link)
+                ? Passage.LOST
+                : linkFaults.passage(
+                        link, bytes(message), draw, world.nowNanos(), key -> corrupt(message, key));
     }
 
-    /**
-     * Returns the delay of a message on a link with limited bandwidth, or -1 if the link's queue is
-     * full.
-     */
-    private long queued(int from, int to, Message message, FaultAction.PacketRate rate) {
+    private static long bytes(Message message) {
         long bytes = MESSAGE_BYTES;
         if (message instanceof Message.AppendEntries append) {
             for (var entry : append.entries()) {
                 bytes += entry.sizeBytes();
             }
         }
-        long start = Math.max(world.nowNanos(), linkBusyUntilNanos[from][to]);
-        if (start - world.nowNanos() > QUEUE_NANOS_MAX) {
-            return -1;
+        return bytes;
+    }
+
+    /** Checks that a node would reject the message if one of its bits were flipped. */
+    private void corrupt(Message message, long key) {
+        String accepted = Corruption.accepted(message, key);
+        if (!accepted.isEmpty()) {
+            world.watch.broken(Rules.CORRUPTION, accepted);
         }
-        linkBusyUntilNanos[from][to] = start + bytes * 8 * 1_000_000 / rate.kbitPerSecond();
-        return linkBusyUntilNanos[from][to] - world.nowNanos();
     }
 
     // ---- Nodes ----

@@ -1,21 +1,25 @@
-package raft.harness.sim.program;
+package raft.harness.links;
+
+import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Link;
 import raft.harness.plan.Keyed;
-import raft.harness.program.JsonOperations;
 
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongConsumer;
 
 /**
  * The active faults on links between nodes. When a message is sent, they decide whether it is
- * delayed, duplicated or lost.
+ * delayed, duplicated or lost. Several faults may affect the same link, and each is healed
+ * separately.
  */
-final class LinkFaults {
+public final class LinkFaults {
     /** A rate-limited link drops a message that would be queued for longer than this. */
     private static final long QUEUE_NANOS_MAX = 2_000_000_000L;
 
@@ -23,31 +27,12 @@ final class LinkFaults {
     private final Map<Long, Active> byId = new HashMap<>();
     private final Map<Link, Long> busyUntilNanos = new HashMap<>();
 
-    private enum Fate {
-        HELD,
-        LOST,
-        COPIED,
-        PASSED
-    }
-
-    private static final List<Fate> SELECTED =
-            List.of(
-                    Fate.HELD,
-                    Fate.HELD,
-                    Fate.LOST,
-                    Fate.COPIED,
-                    Fate.COPIED,
-                    Fate.PASSED,
-                    Fate.PASSED,
-                    Fate.PASSED);
-
     private static final class Active {
         final ActiveFault fault;
         final List<Link> links;
         final long sinceNanos;
         long seenCount;
         long affectedCount;
-        final List<Event.Delivery> held = new ArrayList<>();
 
         Active(ActiveFault fault, List<Link> links, long sinceNanos) {
             this.fault = fault;
@@ -62,17 +47,29 @@ final class LinkFaults {
      * @param lateNanos the delay, or -1 if the message is lost
      * @param twice whether a second copy is delivered
      */
-    record Passage(long lateNanos, boolean twice) {
+    public record Passage(long lateNanos, boolean twice) {
         static final Passage FREE = new Passage(0, false);
-        static final Passage LOST = new Passage(-1, false);
+        public static final Passage LOST = new Passage(-1, false);
 
-        boolean isLost() {
+        public boolean isLost() {
             return lateNanos < 0;
         }
     }
 
+    /**
+     * What a fault did while it was active.
+     *
+     * @param seenCount number of messages on the fault's links, affected or not
+     */
+    public record Effect(long affectedCount, long seenCount) {
+        @Override
+        public String toString() {
+            return affectedCount + " of " + seenCount + " messages";
+        }
+    }
+
     /** Returns the links that a fault affects, or none if it is not a fault of links. */
-    static List<Link> linksOf(FaultAction action) {
+    public static List<Link> linksOf(FaultAction action) {
         return switch (action) {
             case FaultAction.Cut cut -> cut.links();
             case FaultAction.Flap flap -> flap.links();
@@ -81,77 +78,54 @@ final class LinkFaults {
         };
     }
 
-    /** Injects a fault. Returns a sentence about it for the report. */
-    String inject(ActiveFault fault, long nowNanos) {
+    public void inject(ActiveFault fault, long nowNanos) {
         Active active = new Active(fault, linksOf(fault.action()), nowNanos);
         byId.put(fault.id(), active);
         active.links.forEach(
                 link -> byLink.computeIfAbsent(link, _ -> new ArrayList<>()).add(active));
-        return "all messages pass through the lab, which now applies " + fault.action();
     }
 
-    /** Heals a fault. Returns a sentence about its effect for the report. */
-    String heal(ActiveFault fault) {
+    /** Heals a fault, and returns its effect; null if the fault is not active. */
+    public @Nullable Effect heal(ActiveFault fault) {
         Active active = byId.remove(fault.id());
         if (active == null) {
-            return "the links had been healed before";
+            return null;
         }
         active.links.forEach(link -> byLink.getOrDefault(link, new ArrayList<>()).remove(active));
-        return "the links work again; the fault affected "
-                + active.affectedCount
-                + " of "
-                + active.seenCount
-                + " messages";
+        return new Effect(active.affectedCount, active.seenCount);
     }
 
-    /** Returns the messages that a fault holds back. */
-    List<Event.Delivery> held(ActiveFault fault) {
-        Active active = byId.get(fault.id());
-        return active == null ? List.of() : active.held;
-    }
-
-    /** Shows a message to the faults that hold messages back. Returns whether it goes on now. */
-    boolean passesHolds(Link link, Event.Delivery delivery) {
-        for (Active active : byLink.getOrDefault(link, List.of())) {
-            if (active.fault.action()
-                    instanceof FaultAction.PacketHold(List<Link> _, int selection)) {
-                String type = delivery.message().type();
-                Fate fate =
-                        selection < 2
-                                ? (selection == 0 ? Fate.HELD : Fate.LOST)
-                                : SELECTED.get(
-                                        Keyed.below(
-                                                Keyed.mix(
-                                                        Keyed.mix(selection)
-                                                                ^ (type + " " + link.from())
-                                                                        .hashCode()),
-                                                SELECTED.size()));
-                // A copy of a client's request would be a second write, which Raft alone cannot
-                // prevent.
-                if (fate == Fate.HELD
-                        || (fate == Fate.COPIED && !JsonOperations.REQUESTS.contains(type))) {
-                    active.held.add(delivery);
-                }
-                active.affectedCount += fate == Fate.PASSED ? 0 : 1;
-                if (fate == Fate.HELD || fate == Fate.LOST) {
-                    return false;
-                }
-            }
-        }
-        return true;
-    }
-
-    void healAll() {
+    public void healAll() {
         byLink.clear();
         byId.clear();
+    }
+
+    /** Returns whether a partition cuts this link. */
+    public boolean isCut(Link link) {
+        for (Active active : byLink.getOrDefault(link, List.of())) {
+            if (active.fault.action() instanceof FaultAction.Cut) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Counts a message that a {@link FaultAction.PacketHold} affected. The caller applies that
+     * fault.
+     */
+    public void countAffected(ActiveFault fault) {
+        Objects.requireNonNull(byId.get(fault.id())).affectedCount++;
     }
 
     /**
      * Decides what happens to a message.
      *
      * @param draw a random number that belongs to this message
+     * @param corrupt called with a random number if a fault corrupts the message, which is then
+     *     lost
      */
-    Passage passage(Link link, int bytes, long draw, long nowNanos) {
+    public Passage passage(Link link, long bytes, long draw, long nowNanos, LongConsumer corrupt) {
         List<Active> there = byLink.get(link);
         if (there == null || there.isEmpty()) {
             return Passage.FREE;
@@ -160,7 +134,7 @@ final class LinkFaults {
         boolean twice = false;
         for (Active active : there) {
             active.seenCount++;
-            Passage passage = passage(active, link, bytes, draw, nowNanos);
+            Passage passage = passage(active, link, bytes, draw, nowNanos, corrupt);
             if (!passage.equals(Passage.FREE)) {
                 active.affectedCount++;
             }
@@ -173,7 +147,8 @@ final class LinkFaults {
         return new Passage(late, twice);
     }
 
-    private Passage passage(Active active, Link link, int bytes, long draw, long nowNanos) {
+    private Passage passage(
+            Active active, Link link, long bytes, long draw, long nowNanos, LongConsumer corrupt) {
         long own = Keyed.part(draw, 100 + (int) active.fault.id());
         int percent = Keyed.below(own, 100);
         return switch (active.fault.action()) {
@@ -198,12 +173,19 @@ final class LinkFaults {
                     percent < reordering.percent()
                             ? new Passage(reordering.delayMillis() * 1_000_000L, false)
                             : Passage.FREE;
+            case FaultAction.PacketCorruption corruption -> {
+                if (percent >= corruption.percent()) {
+                    yield Passage.FREE;
+                }
+                corrupt.accept(Keyed.part(own, 1));
+                yield Passage.LOST;
+            }
             case FaultAction.PacketRate rate -> queued(link, bytes, rate, nowNanos);
             default -> throw new IllegalStateException("not a fault of links: " + active.fault);
         };
     }
 
-    private Passage queued(Link link, int bytes, FaultAction.PacketRate rate, long nowNanos) {
+    private Passage queued(Link link, long bytes, FaultAction.PacketRate rate, long nowNanos) {
         long start = Math.max(nowNanos, busyUntilNanos.getOrDefault(link, 0L));
         if (start - nowNanos > QUEUE_NANOS_MAX) {
             return Passage.LOST;
