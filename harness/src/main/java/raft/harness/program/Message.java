@@ -19,6 +19,11 @@ import java.util.List;
 public record Message(String line, String from, String to, JsonNode body) {
     public static final JsonMapper JSON = JsonMapper.shared();
 
+    /**
+     * The "dest" of messages for the lab itself, such as a program's report of its role and term.
+     */
+    public static final String LAB = "lab";
+
     private static final ObjectReader TREES = JSON.readerFor(JsonNode.class);
 
     /** A program printed a line that is not a message. */

@@ -9,7 +9,7 @@ import java.util.Set;
 /** Notices the {@link Hard} situations of one run. */
 final class HardSituations {
     private final Set<Hard> reached = EnumSet.noneOf(Hard.class);
-    private final Set<ProgramNode> leaders = new HashSet<>();
+    private final Set<ObservedNode> leaders = new HashSet<>();
     private long lastTerm;
     private long writtenAtElection;
     private long electionCount;
@@ -30,7 +30,7 @@ final class HardSituations {
      * @param term 0 if it is unknown
      * @param writtenCount how many writes have succeeded so far
      */
-    void elected(ProgramNode leader, long term, long writtenCount) {
+    void elected(ObservedNode leader, long term, long writtenCount) {
         if (electionCount++ > 0) {
             reach(Hard.NEW_LEADER);
             if (writtenCount == writtenAtElection) {

@@ -160,14 +160,14 @@ class LiveSteps implements StepNode {
                     "has not finished its step for "
                             + STEP_MILLIS / 1000
                             + " s; each answer must end with a 'step' message addressed to "
-                            + ProgramCluster.LAB;
+                            + Message.LAB;
         }
         isSound = problem.isEmpty();
         return new Answer(messages, problem);
     }
 
     static boolean isStep(Message message) {
-        return message.to().equals(ProgramCluster.LAB) && message.type().equals("step");
+        return message.to().equals(Message.LAB) && message.type().equals("step");
     }
 
     @Override

@@ -241,7 +241,7 @@ final class NodeState {
      */
     void mentioned(Message message, long millis) {
         if (role.equals("leader")
-                && !message.to().equals(ProgramCluster.LAB)
+                && !message.to().equals(Message.LAB)
                 && message.body().path("term").asLong(0) > term
                 && term > 0) {
             role("follower", millis);

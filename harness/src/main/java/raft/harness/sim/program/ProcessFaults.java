@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Injects and heals faults in a cluster of programs. A process needs time to start or end, so this
- * class checks the process every 10 ms. Link faults go back to the cluster.
+ * class checks the process every 10 ms. Link faults go to the {@link ProgramNetwork}.
  */
 final class ProcessFaults {
     private static final long LOOK_EVERY_NANOS = 10_000_000;
@@ -105,7 +105,7 @@ final class ProcessFaults {
             done(
                     change,
                     Status.INSTALLED,
-                    List.of(cluster.changeLinks(change.fault, change.inject)));
+                    List.of(cluster.network.change(change.fault, change.inject)));
             return;
         }
         List<String> machines =

@@ -3,14 +3,10 @@ package raft.harness.sim.program;
 import raft.harness.judge.RaftRules;
 
 /**
- * One node of a cluster that runs the user's program. This object stays the same when the node's
- * process restarts.
+ * One node of a cluster that runs the user's program: the state of its process, and the faults that
+ * affect it.
  */
-final class ProgramNode {
-    final String name;
-    final int number;
-    final NodeState state;
-
+final class ProgramNode extends ObservedNode {
     /**
      * Number of faults that keep the node down; {@link #pauseCount} counts those that freeze it.
      */
@@ -26,20 +22,15 @@ final class ProgramNode {
 
     final NodeClock clock = new NodeClock();
 
-    /** Number of processes that the node has had. */
-    int life;
-
     /** Whether the current process has answered the message "init". */
     boolean ready;
 
     ProgramNode(String name, int number, RaftRules rules) {
-        this.name = name;
-        this.number = number;
-        this.state = new NodeState(name, rules);
+        super(name, number, rules);
     }
 
-    @Override
-    public String toString() {
-        return name;
+    /** Returns whether the node has a process that handles messages now. */
+    boolean isResponsive() {
+        return ready && pauseCount == 0;
     }
 }

@@ -58,12 +58,12 @@ final class RaftMessages {
             };
 
     private final Map<String, Unanswered> unanswered = new HashMap<>();
-    private final Map<ProgramNode, Acknowledged> acknowledged = new HashMap<>();
-    private final Map<ProgramNode, Vote> votes = new HashMap<>();
-    private final Map<ProgramNode, Election> elections = new HashMap<>();
+    private final Map<ObservedNode, Acknowledged> acknowledged = new HashMap<>();
+    private final Map<ObservedNode, Vote> votes = new HashMap<>();
+    private final Map<ObservedNode, Election> elections = new HashMap<>();
 
     /** For each node, the highest index up to which it may have replaced its log by a snapshot. */
-    private final Map<ProgramNode, Long> compactable = new HashMap<>();
+    private final Map<ObservedNode, Long> compactable = new HashMap<>();
 
     /** The highest commit index of any node so far. */
     private long commit;
@@ -81,7 +81,7 @@ final class RaftMessages {
     /**
      * The last entry that a follower acknowledged.
      *
-     * @param life the follower's {@link ProgramNode#life} when it acknowledged the entry
+     * @param life the follower's {@link ObservedNode#life} when it acknowledged the entry
      * @param term the leader's term
      * @param entryTerm the entry's own term; 0 if the message does not say
      * @param number number of the message that acknowledged it
@@ -99,18 +99,18 @@ final class RaftMessages {
     /**
      * The newest vote of a node.
      *
-     * @param life the node's {@link ProgramNode#life} when it voted
+     * @param life the node's {@link ObservedNode#life} when it voted
      */
-    private record Vote(int life, long term, ProgramNode candidate) {}
+    private record Vote(int life, long term, ObservedNode candidate) {}
 
     /**
      * The newest election of a candidate.
      *
-     * @param life the candidate's {@link ProgramNode#life} when it started the election
+     * @param life the candidate's {@link ObservedNode#life} when it started the election
      * @param request its request_vote
      * @param voters the other nodes that granted their vote
      */
-    private record Election(int life, long term, JsonNode request, Set<ProgramNode> voters) {}
+    private record Election(int life, long term, JsonNode request, Set<ObservedNode> voters) {}
 
     /**
      * @param keepsState whether the program keeps its state on disk
@@ -136,7 +136,7 @@ final class RaftMessages {
     }
 
     /** Reads a message between two nodes, and judges whether it breaks a rule. */
-    Judgment sent(ProgramNode from, ProgramNode to, Message message, long millis) {
+    Judgment sent(ObservedNode from, ObservedNode to, Message message, long millis) {
         if (isPreVote(message)) {
             return Judgment.VALID;
         }
@@ -175,7 +175,7 @@ final class RaftMessages {
     }
 
     /** Notes that a node's process gets a message now. */
-    void received(ProgramNode node, Message message) {
+    void received(ObservedNode node, Message message) {
         if (SilentSnapshots.isMentionedIn(message)) {
             compactable.merge(node, commit, Math::max);
         }
@@ -184,13 +184,13 @@ final class RaftMessages {
         }
     }
 
-    private Unanswered unanswered(ProgramNode follower, String leader) {
+    private Unanswered unanswered(ObservedNode follower, String leader) {
         return unanswered.computeIfAbsent(
                 leader + " " + follower + " " + follower.life, _ -> new Unanswered());
     }
 
     private Judgment answered(
-            ProgramNode follower, ProgramNode leader, JsonNode answer, long number, long millis) {
+            ObservedNode follower, ObservedNode leader, JsonNode answer, long number, long millis) {
         List<Request> answered = unanswered(follower, leader.name).answered(answer);
         if (answer.hasNonNull("in_reply_to")) {
             Request named = requests.get(key(leader, follower, answer.get("in_reply_to")));
@@ -217,7 +217,7 @@ final class RaftMessages {
     }
 
     /** Counts a vote, and checks that the candidate's log is not older than the voter's. */
-    private Judgment granted(ProgramNode voter, ProgramNode candidate, JsonNode answer) {
+    private Judgment granted(ObservedNode voter, ObservedNode candidate, JsonNode answer) {
         Election election = elections.get(candidate);
         if (election == null || voter == candidate) {
             return Judgment.VALID;
@@ -255,7 +255,7 @@ final class RaftMessages {
      * Checks the votes of a node that acts as a leader. Skips the check if the lab saw no vote for
      * that node, because the program might use other field names.
      */
-    private Judgment leads(ProgramNode leader, long term) {
+    private Judgment leads(ObservedNode leader, long term) {
         Election election = elections.get(leader);
         if (election == null
                 || election.term != term
@@ -279,7 +279,7 @@ final class RaftMessages {
                                 .collect(Collectors.joining(" and ")));
     }
 
-    private Judgment voted(ProgramNode voter, ProgramNode candidate, long term) {
+    private Judgment voted(ObservedNode voter, ObservedNode candidate, long term) {
         Vote before = votes.put(voter, new Vote(voter.life, term, candidate));
         boolean twice =
                 before != null
@@ -302,23 +302,23 @@ final class RaftMessages {
 
     /**
      * Returns whether a node must still remember what it promised in the given {@link
-     * ProgramNode#life}.
+     * ObservedNode#life}.
      */
-    private boolean isSame(ProgramNode node, int life) {
+    private boolean isSame(ObservedNode node, int life) {
         return life == node.life || keepsState;
     }
 
-    private static String killed(ProgramNode node, int life) {
+    private static String killed(ObservedNode node, int life) {
         return life == node.life ? "" : ", was killed";
     }
 
-    private void remember(ProgramNode from, ProgramNode to, JsonNode body, long number) {
+    private void remember(ObservedNode from, ObservedNode to, JsonNode body, long number) {
         if (body.has("msg_id")) {
             requests.put(key(from, to, body.get("msg_id")), new Request(number, body));
         }
     }
 
-    private static String key(ProgramNode from, ProgramNode to, JsonNode id) {
+    private static String key(ObservedNode from, ObservedNode to, JsonNode id) {
         return from + " " + to + " " + id;
     }
 
@@ -326,7 +326,7 @@ final class RaftMessages {
      * Forgets acknowledgements of older terms, because the leader of a newer term may replace these
      * entries.
      */
-    private void forget(ProgramNode follower, long term) {
+    private void forget(ObservedNode follower, long term) {
         Acknowledged known = acknowledged.get(follower);
         if (known == null || term > known.term) {
             acknowledged.put(follower, new Acknowledged(follower.life, term, 0, 0, 0, null));
@@ -337,7 +337,7 @@ final class RaftMessages {
      * Remembers what a follower acknowledged. An accepted heartbeat does not count, because some
      * correct programs accept heartbeats without checking prev_log_index.
      */
-    private void accepted(ProgramNode follower, Request request, long number) {
+    private void accepted(ObservedNode follower, Request request, long number) {
         long term = request.body.path("term").asLong(0);
         long index = lastIndex(request.body);
         Acknowledged known = acknowledged.get(follower);
@@ -369,7 +369,7 @@ final class RaftMessages {
         return request.path("prev_log_index").asLong(0) + request.path("entries").size();
     }
 
-    private @Nullable Acknowledged known(ProgramNode node) {
+    private @Nullable Acknowledged known(ObservedNode node) {
         Acknowledged known = acknowledged.get(node);
         return known != null && isSame(node, known.life) && known.index > 0 ? known : null;
     }
@@ -380,7 +380,7 @@ final class RaftMessages {
      * leader instead.
      */
     private Judgment rejected(
-            ProgramNode follower, ProgramNode leader, Request request, JsonNode answer) {
+            ObservedNode follower, ObservedNode leader, Request request, JsonNode answer) {
         Acknowledged known = known(follower);
         long before = request.body.path("prev_log_index").asLong(0);
         long term = request.body.path("term").asLong(0);
@@ -413,7 +413,7 @@ final class RaftMessages {
     }
 
     /** Checks a candidate's log: it must not be older than an entry that the node acknowledged. */
-    private Judgment stands(ProgramNode candidate, JsonNode body) {
+    private Judgment stands(ObservedNode candidate, JsonNode body) {
         Acknowledged known = known(candidate);
         if (known == null) {
             return Judgment.VALID;
@@ -434,7 +434,7 @@ final class RaftMessages {
                 : Judgment.VALID;
     }
 
-    private static Judgment broken(ProgramNode node, Acknowledged known, String now) {
+    private static Judgment broken(ObservedNode node, Acknowledged known, String now) {
         JsonNode late = known.late;
         return violation(
                 Rules.ACKNOWLEDGED_ARE_KEPT,

@@ -226,7 +226,7 @@ public final class RealTimeCluster extends ProgramCluster {
                                     + " messages in a second, but received only "
                                     + life.linesThisSecond);
                 } else if (!Init.isAnswer(message)) {
-                    sent(node, message);
+                    network.sent(node, message);
                     node.state.mentioned(message, utcMillis());
                 } else if (current) {
                     initAnswered(node, message);
@@ -274,9 +274,8 @@ public final class RealTimeCluster extends ProgramCluster {
 
     @Override
     void start(ProgramNode node) {
-        node.life++;
         node.mayEnd = node.failingCount > 0;
-        node.state.restarted(utcMillis());
+        node.started(utcMillis());
         NodeProcess process;
         try {
             process = new NodeProcess(machines.program(node), node.name, settings.folder());
@@ -349,7 +348,7 @@ public final class RealTimeCluster extends ProgramCluster {
     void give(ProgramNode node, Message message) {
         Life life = lives.get(node.number);
         if (life != null) {
-            raftMessages.received(node, message);
+            observer.received(node, message);
             life.unansweredCount++;
             if (!message.from().equals(node.name)) {
                 life.linesThisSecond++;

@@ -23,15 +23,15 @@ final class Standstill {
      * For each follower, its answers since its last success, and the leader's messages since the
      * last one with entries.
      */
-    private final Map<ProgramNode, Long> refusals = new HashMap<>();
+    private final Map<ObservedNode, Long> refusals = new HashMap<>();
 
-    private final Map<ProgramNode, Long> emptyAppends = new HashMap<>();
+    private final Map<ObservedNode, Long> emptyAppends = new HashMap<>();
     private String lastCommit = "";
     private long commit;
     private long termAtCommit;
 
     /** Takes each message that a node sends, after its state has been updated. */
-    void sent(ProgramNode from, @Nullable ProgramNode to, Message message, long nowNanos) {
+    void sent(ObservedNode from, @Nullable ObservedNode to, Message message, long nowNanos) {
         if (from.state.commit() > commit) {
             commit = from.state.commit();
             termAtCommit = from.state.term();
@@ -68,13 +68,13 @@ final class Standstill {
      *
      * @param present the nodes that no fault keeps away
      */
-    String words(List<ProgramNode> present) {
+    String words(List<ObservedNode> present) {
         List<String> sentences = new ArrayList<>();
         if (!lastCommit.isEmpty()) {
             sentences.add("Its last progress: " + lastCommit);
         }
         long term = present.stream().mapToLong(node -> node.state.term()).max().orElse(0);
-        ProgramNode leader =
+        ObservedNode leader =
                 present.stream()
                         .filter(
                                 node ->
@@ -90,7 +90,7 @@ final class Standstill {
                                     + " terms have passed, and no node leads"
                             : "No node leads, and the term stays at " + term);
         }
-        for (ProgramNode node : present) {
+        for (ObservedNode node : present) {
             if (leader == null || node == leader) {
                 continue;
             }

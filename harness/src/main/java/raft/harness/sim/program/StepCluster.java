@@ -121,9 +121,8 @@ public class StepCluster extends ProgramCluster implements Steppable {
 
     @Override
     void start(ProgramNode node) {
-        node.life++;
         StepRules.Kept kept = StepRules.kept(node);
-        node.state.restarted(nowNanos / MILLI);
+        node.started(nowNanos / MILLI);
         Seat seat = seat(node);
         seat.running = true;
         take(node, seat.steps.start(init(node).message().line()));
@@ -136,18 +135,19 @@ public class StepCluster extends ProgramCluster implements Steppable {
     @Override
     void give(ProgramNode node, Message message) {
         if (node.pauseCount > 0) {
-            seat(node).held.addLast(new Event.Delivery(node, message, hard.electionCount()));
+            seat(node).held.addLast(new Event.Delivery(node, message, observer.electionCount()));
             return;
         }
         Seat seat = seat(node);
-        raftMessages.received(node, message);
+        observer.received(node, message);
         node.state.handles(message);
         long now = nowNanos / MILLI;
-        StepRules.Before before = StepRules.before(node, seat.wakeMillis, writtenCount);
+        StepRules.Before before = StepRules.before(node, seat.wakeMillis, observer.writtenCount());
         take(node, seat.steps.step(message.at(clockMillis(node))));
         if (seat.running) {
-            Message received = message.from().equals(LAB) ? null : message;
-            stepRules.stepped(node, before, received, seat.wakeMillis, writtenCount, now);
+            Message received = message.from().equals(Message.LAB) ? null : message;
+            stepRules.stepped(
+                    node, before, received, seat.wakeMillis, observer.writtenCount(), now);
         }
     }
 
@@ -158,7 +158,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
             if (Init.isAnswer(message)) {
                 initAnswered(node, message);
             } else {
-                sent(node, message);
+                network.sent(node, message);
                 if (LiveSteps.isStep(message)) {
                     sleep(node, message.body().path("wake"));
                 }
@@ -167,7 +167,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         if (answer.problem().equals(StepNode.KILLED)) {
             // The lab does not know what the program saved before it was killed.
             seat(node).mustRecover = false;
-            hard.reach(Hard.KILLED_WHILE_SAVING);
+            observer.reach(Hard.KILLED_WHILE_SAVING);
             kill(node);
         } else if (!answer.problem().isEmpty()) {
             broken(node + " " + answer.problem());
@@ -211,7 +211,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         }
         var body = Message.JSON.createObjectNode();
         body.put("type", "wake");
-        give(node, Message.of(LAB, node.name, body));
+        give(node, Message.of(Message.LAB, node.name, body));
     }
 
     @Override
@@ -251,7 +251,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
             // nothing.
             seat(node).mustRecover = false;
             rules.mayForget(node.name);
-            hard.reach(Hard.UNSYNCED_LOST);
+            observer.reach(Hard.UNSYNCED_LOST);
         }
         return lost;
     }

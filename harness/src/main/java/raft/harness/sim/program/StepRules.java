@@ -33,7 +33,7 @@ final class StepRules {
     private static final Set<String> TELL_TERMS =
             Set.of("append_entries", "append_entries_res", "request_vote_res");
 
-    private final List<ProgramNode> nodes;
+    private final List<ObservedNode> nodes;
     private final RaftRules rules;
     private final @Nullable Chapter chapter;
 
@@ -56,8 +56,8 @@ final class StepRules {
             long wakeMillis,
             long writtenCount) {}
 
-    StepRules(List<ProgramNode> nodes, RaftRules rules, @Nullable Chapter chapter) {
-        this.nodes = nodes;
+    StepRules(List<? extends ObservedNode> nodes, RaftRules rules, @Nullable Chapter chapter) {
+        this.nodes = List.copyOf(nodes);
         this.rules = rules;
         this.chapter = chapter;
         this.heardMillis = new long[nodes.size()];
@@ -69,7 +69,7 @@ final class StepRules {
         return chapter != null && chapter.isFrom(first);
     }
 
-    static Before before(ProgramNode node, long wakeMillis, long writtenCount) {
+    static Before before(ObservedNode node, long wakeMillis, long writtenCount) {
         NodeState state = node.state;
         return new Before(
                 state.role(), state.term(), state.vote(), state.commit(), wakeMillis, writtenCount);
@@ -81,7 +81,7 @@ final class StepRules {
      * @param received the message that the node has handled, or null if its timer fired
      */
     void stepped(
-            ProgramNode node,
+            ObservedNode node,
             Before before,
             @Nullable Message received,
             long wakeMillis,
@@ -120,7 +120,7 @@ final class StepRules {
 
     // ---- Terms and votes ----
 
-    private void heard(ProgramNode node, Message received, long nowMillis) {
+    private void heard(ObservedNode node, Message received, long nowMillis) {
         long term = received.body().path("term").asLong(-1);
         if (!TELL_TERMS.contains(received.type())) {
             return;
@@ -144,7 +144,7 @@ final class StepRules {
     /**
      * Checks that a node votes only for candidates whose log is at least as up to date as its own.
      */
-    private void voted(ProgramNode node, Before before, Message received) {
+    private void voted(ObservedNode node, Before before, Message received) {
         NodeState state = node.state;
         boolean grants =
                 received.type().equals("request_vote")
@@ -168,7 +168,7 @@ final class StepRules {
         }
     }
 
-    private void elections(ProgramNode node, Before before, boolean woken, long nowMillis) {
+    private void elections(ObservedNode node, Before before, boolean woken, long nowMillis) {
         NodeState state = node.state;
         boolean begins = !state.role().equals(before.role) || state.term() != before.term;
         if (begins && state.role().equals("leader")) {
@@ -207,7 +207,7 @@ final class StepRules {
      * Checks that only a leader's message or a granted vote restarts the election timer. Messages
      * that the course does not define may be either, for example a snapshot.
      */
-    private void postponed(ProgramNode node, Before before, Message received, long wakeMillis) {
+    private void postponed(ObservedNode node, Before before, Message received, long wakeMillis) {
         if (!RaftMessages.isKnown(received) && !JsonOperations.REQUESTS.contains(received.type())) {
             return;
         }
@@ -236,7 +236,7 @@ final class StepRules {
 
     // ---- The log ----
 
-    private void commits(ProgramNode node, Before before) {
+    private void commits(ObservedNode node, Before before) {
         NodeState state = node.state;
         long index = state.commit();
         if (state.knowsLog() && index > state.lastIndex()) {
@@ -258,7 +258,7 @@ final class StepRules {
     }
 
     /** Checks that a follower commits only entries that it has compared with its leader's. */
-    private void confirmed(ProgramNode node, Before before, Message received) {
+    private void confirmed(ObservedNode node, Before before, Message received) {
         var body = received.body();
         long last = body.path("prev_log_index").asLong(0) + body.path("entries").size();
         if (received.type().equals("append_entries")
@@ -275,7 +275,7 @@ final class StepRules {
         }
     }
 
-    private void counted(ProgramNode node, long index, long term) {
+    private void counted(ObservedNode node, long index, long term) {
         boolean toldSo = chapter == null || isFrom(Chapter.LEADER_CHANGES);
         if (toldSo && term < node.state.term()) {
             rules.broken(
@@ -307,7 +307,7 @@ final class StepRules {
     }
 
     /** Checks that a new leader with uncommitted entries soon adds an entry of its own term. */
-    private void led(ProgramNode node, long nowMillis) {
+    private void led(ObservedNode node, long nowMillis) {
         NodeState state = node.state;
         long waiting = state.lastIndex() - Math.max(state.commit(), state.firstIndex() - 1);
         if (isFrom(Chapter.LEADER_CHANGES)
@@ -335,13 +335,13 @@ final class StepRules {
     record Kept(long term, @Nullable String vote, long lastIndex) {}
 
     /** Returns what a node must still have after it was killed between two steps. */
-    static Kept kept(ProgramNode node) {
+    static Kept kept(ObservedNode node) {
         NodeState state = node.state;
         return new Kept(state.term(), state.vote(), state.lastIndex());
     }
 
     /** Checks what a killed node has recovered. */
-    void restarted(ProgramNode node, Kept kept) {
+    void restarted(ObservedNode node, Kept kept) {
         String lost = node.state.knowsLog() ? lost(node.state, kept) : "";
         if (!lost.isEmpty()) {
             rules.broken(Rules.PERSISTENT_STATE, node + " " + lost);
@@ -381,8 +381,8 @@ final class StepRules {
         if (!isFrom(Chapter.REPLICATION) || !nodes.stream().allMatch(one -> one.state.reports())) {
             return;
         }
-        ProgramNode leader = null;
-        for (ProgramNode node : nodes) {
+        ObservedNode leader = null;
+        for (ObservedNode node : nodes) {
             if (node.state.role().equals("leader")
                     && (leader == null || node.state.term() > leader.state.term())) {
                 leader = node;
@@ -395,7 +395,7 @@ final class StepRules {
                             + nodes.stream().mapToLong(one -> one.state.term()).max().orElse(0));
             return;
         }
-        for (ProgramNode node : nodes) {
+        for (ObservedNode node : nodes) {
             long missing =
                     leader.state.commit() - Math.max(node.state.lastIndex(), node.state.commit());
             if (missing > 0) {

@@ -22,8 +22,8 @@ import java.util.List;
  */
 final class NodeStateTest {
     private final RaftRules rules = new RaftRules();
-    private final ProgramNode leader = new ProgramNode("n1", 0, rules);
-    private final ProgramNode follower = new ProgramNode("n2", 1, rules);
+    private final ObservedNode leader = new ObservedNode("n1", 0, rules);
+    private final ObservedNode follower = new ObservedNode("n2", 1, rules);
     private final StepRules steps = new StepRules(List.of(leader, follower), rules, null);
 
     private static ObjectNode json(String fields) {

@@ -11,11 +11,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 class RaftMessagesTest {
     private final RaftMessages messages = new RaftMessages(5, false);
-    private final ProgramNode leader = new ProgramNode("n1", 0, new RaftRules());
-    private final ProgramNode follower = new ProgramNode("n2", 1, new RaftRules());
-    private final ProgramNode other = new ProgramNode("n3", 2, new RaftRules());
+    private final ObservedNode leader = new ObservedNode("n1", 0, new RaftRules());
+    private final ObservedNode follower = new ObservedNode("n2", 1, new RaftRules());
+    private final ObservedNode other = new ObservedNode("n3", 2, new RaftRules());
 
-    private String say(ProgramNode from, ProgramNode to, String body) {
+    private String say(ObservedNode from, ObservedNode to, String body) {
         var tree = (ObjectNode) Message.JSON.readTree(body.replace('\'', '"'));
         return messages.sent(from, to, Message.of(from.name, to.name, tree), 0).words();
     }

@@ -208,8 +208,8 @@ class RealTimeClusterTest {
         ObjectNode vote = Message.JSON.createObjectNode().put("type", "request_vote_res");
         vote.put("term", 3).put("vote_granted", true);
 
-        cluster.sent(voter, Message.of("n1", "n1", vote));
-        cluster.sent(voter, Message.of("n1", "n2", vote));
+        cluster.network.sent(voter, Message.of("n1", "n1", vote));
+        cluster.network.sent(voter, Message.of("n1", "n2", vote));
 
         assertThat(cluster.brokenRules())
                 .extracting(Judgment::rule)
