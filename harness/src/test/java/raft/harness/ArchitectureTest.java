@@ -47,11 +47,15 @@ final class ArchitectureTest {
                 "plan | checker.history faults workload judge",
                 "coverage | judge",
                 "links | faults plan",
+                "messages | cluster judge plan program",
+                "bin | checker.history cluster coverage docker.engine faults host judge launcher"
+                        + " links messages plan program sim",
+                "course | bin judge plan program sim",
                 "run | base checker checker.history checker.model faults workload cluster judge"
                         + " plan report",
                 "follow | checker.history cluster system host run report",
                 "subject | faults workload host netns cluster system protocol judge run follow"
-                        + " compose program docker docker.engine plan sim sim.program",
+                        + " compose program docker docker.engine plan sim bin",
                 "report | checker.history checker.model checker.txn checker judge faults",
                 "serve | report",
                 "nightly | report judge shards",

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import raft.harness.bin.ProgramRuns;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
 import raft.harness.sim.SimRun;
-import raft.harness.sim.program.ProgramRuns;
 import raft.shell.live.Session;
 import raft.shell.subject.ProgramOptions;
 

@@ -107,7 +107,7 @@ final class UsersMachinesTest {
                         "kit/a",
                         "raft-node/a.md",
                         "raft-node/src/main/java/a",
-                        "harness/src/main/resources/raft/harness/sim/program/a",
+                        "harness/src/main/resources/raft/harness/course/a",
                         "raft-node/target/raft-node.jar",
                         "raft-shell/target/raft-shell.jar",
                         "raft-shell/target/lib/a",

@@ -26,11 +26,13 @@ public final class Simulation {
     /** The packages that decide which events happen in a run, and which of them break a rule. */
     private static final List<String> PACKAGES =
             List.of(
+                    "bin",
                     "cluster",
                     "coverage",
                     "faults",
                     "judge",
                     "links",
+                    "messages",
                     "plan",
                     "protocol",
                     "run",

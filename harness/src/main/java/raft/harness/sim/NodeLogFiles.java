@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Transition;
+import raft.harness.messages.MessageLog;
 import raft.harness.run.TransitionFile;
 
 import tools.jackson.databind.json.JsonMapper;

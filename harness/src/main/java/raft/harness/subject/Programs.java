@@ -1,5 +1,8 @@
 package raft.harness.subject;
 
+import raft.harness.bin.ProgramClusters;
+import raft.harness.bin.ProgramRuns;
+import raft.harness.bin.ProgramSettings;
 import raft.harness.cluster.Cluster;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.plan.Chapter;
@@ -10,9 +13,6 @@ import raft.harness.program.Contact;
 import raft.harness.program.JsonOperations;
 import raft.harness.program.Program;
 import raft.harness.sim.NodeCode;
-import raft.harness.sim.program.ProgramClusters;
-import raft.harness.sim.program.ProgramRuns;
-import raft.harness.sim.program.ProgramSettings;
 import raft.harness.workload.Workloads;
 
 import java.io.IOException;

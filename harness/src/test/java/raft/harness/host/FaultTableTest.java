@@ -9,6 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.harness.bin.ProgramClusters;
+import raft.harness.bin.ProgramSettings;
 import raft.harness.cluster.Cluster;
 import raft.harness.docker.engine.FaultTools;
 import raft.harness.docker.engine.ProjectFolder;
@@ -19,8 +21,6 @@ import raft.harness.plan.SimulatedFaults;
 import raft.harness.program.Contact;
 import raft.harness.program.Program;
 import raft.harness.protocol.ProtocolSystem;
-import raft.harness.sim.program.ProgramClusters;
-import raft.harness.sim.program.ProgramSettings;
 import raft.harness.system.Operator;
 import raft.harness.system.SystemUnderTest;
 

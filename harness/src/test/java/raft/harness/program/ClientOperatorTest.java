@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.sim.program.Python;
+import raft.harness.bin.Python;
 
 import java.io.IOException;
 import java.net.InetAddress;

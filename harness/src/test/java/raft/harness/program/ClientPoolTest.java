@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.checker.history.Value;
+import raft.harness.bin.Python;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
 import raft.harness.program.ClientPool.Reply;
-import raft.harness.sim.program.Python;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
+import raft.harness.bin.Python;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
-import raft.harness.sim.program.Python;
 
 import java.io.IOException;
 import java.net.InetAddress;

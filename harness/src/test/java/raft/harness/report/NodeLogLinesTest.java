@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.messages.MessageLog;
 import raft.harness.plan.SimOptions;
-import raft.harness.sim.MessageLog;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.NodeLogFiles;
 import raft.harness.sim.SimulatedCluster;

@@ -7,6 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import raft.harness.bin.ProgramSettings;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.docker.engine.EngineException;
@@ -14,7 +15,6 @@ import raft.harness.faults.Needs;
 import raft.harness.files.ShellWords;
 import raft.harness.plan.SimOptions;
 import raft.harness.sim.NodeCode;
-import raft.harness.sim.program.ProgramSettings;
 import raft.harness.sim.travel.Travel;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Setup;

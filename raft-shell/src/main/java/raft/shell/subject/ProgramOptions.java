@@ -4,11 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
+import raft.harness.bin.ProgramRuns;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.report.RunFiles;
 import raft.harness.search.CampaignFolder;
-import raft.harness.sim.program.ProgramRuns;
 import raft.harness.subject.Programs;
 import raft.shell.command.Consent;
 import raft.shell.live.UsageException;

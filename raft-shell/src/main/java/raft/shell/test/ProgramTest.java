@@ -2,6 +2,8 @@ package raft.shell.test;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.bin.ProgramRuns;
+import raft.harness.course.Course;
 import raft.harness.files.ShellWords;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Chapter;
@@ -13,8 +15,6 @@ import raft.harness.program.ProgramFiles;
 import raft.harness.search.Campaign;
 import raft.harness.search.ScenarioFile;
 import raft.harness.shards.Shard;
-import raft.harness.sim.program.Course;
-import raft.harness.sim.program.ProgramRuns;
 import raft.harness.subject.Programs;
 import raft.harness.workload.Workloads;
 import raft.shell.live.UsageException;

@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import raft.harness.bin.ProgramRuns;
 import raft.harness.coverage.Coverage;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Hard;
@@ -28,7 +29,6 @@ import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.SimRun;
-import raft.harness.sim.program.ProgramRuns;
 import raft.shell.command.Candidates;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;

@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import raft.harness.course.Course;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
@@ -17,7 +18,6 @@ import raft.harness.plan.Seed;
 import raft.harness.plan.Settings;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
-import raft.harness.sim.program.Course;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;

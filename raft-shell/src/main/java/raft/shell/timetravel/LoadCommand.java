@@ -9,6 +9,7 @@ import picocli.CommandLine.Parameters;
 
 import raft.checker.history.HistoryHeader;
 import raft.checker.model.Isolation;
+import raft.harness.bin.ProgramRuns;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
@@ -23,7 +24,6 @@ import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
 import raft.harness.search.ScenarioFile;
 import raft.harness.sim.NodeCode;
-import raft.harness.sim.program.ProgramRuns;
 import raft.harness.sim.travel.Decision;
 import raft.harness.sim.travel.Decision.Act;
 import raft.harness.sim.travel.Journey;

@@ -6,13 +6,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import raft.harness.bin.ProgramRuns;
 import raft.harness.files.FileTools;
 import raft.harness.plan.Scenario;
 import raft.harness.program.Contact;
 import raft.harness.program.Program;
 import raft.harness.search.Campaign;
 import raft.harness.shards.Shard;
-import raft.harness.sim.program.ProgramRuns;
 import raft.shell.command.Home;
 
 import tools.jackson.databind.JsonNode;

@@ -1,13 +1,13 @@
 package raft.shell.bench;
 
+import raft.harness.bin.ProgramSettings;
+import raft.harness.bin.RealTimeCluster;
+import raft.harness.bin.StepCluster;
 import raft.harness.faults.Needs;
 import raft.harness.files.FileTools;
 import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
 import raft.harness.program.Program;
-import raft.harness.sim.program.ProgramSettings;
-import raft.harness.sim.program.RealTimeCluster;
-import raft.harness.sim.program.StepCluster;
 
 import java.io.IOException;
 import java.nio.file.Files;

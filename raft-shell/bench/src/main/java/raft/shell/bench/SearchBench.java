@@ -1,5 +1,6 @@
 package raft.shell.bench;
 
+import raft.harness.bin.ProgramRuns;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Chapter;
 import raft.harness.plan.Scenario;
@@ -8,7 +9,6 @@ import raft.harness.program.Abilities;
 import raft.harness.program.Contact;
 import raft.harness.program.Program;
 import raft.harness.sim.SimRun;
-import raft.harness.sim.program.ProgramRuns;
 import raft.shell.command.Home;
 
 import java.io.IOException;

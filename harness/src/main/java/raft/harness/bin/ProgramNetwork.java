@@ -1,0 +1,239 @@
+package raft.harness.bin;
+
+import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Link;
+import raft.harness.judge.Hard;
+import raft.harness.judge.Judgment;
+import raft.harness.links.LinkFaults;
+import raft.harness.messages.MessageLog;
+import raft.harness.messages.Observer;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Keyed.Purpose;
+import raft.harness.program.JsonOperations;
+import raft.harness.program.Message;
+import raft.harness.program.Services;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The network of a cluster of programs. It takes every message that a program sends, and passes it
+ * to a node, a client, a service or the lab. The seed and the faults of links decide whether a
+ * message between nodes is delayed, duplicated or lost.
+ */
+final class ProgramNetwork {
+    /**
+     * Maximum extra delay of the second copy when a fault duplicates a message. Some bugs show only
+     * if a copy of an old AppendEntries arrives after newer ones.
+     */
+    private static final long LATE_COPY_NANOS = 1_000_000_000;
+
+    /** A third of the messages that were held back arrive within this time after their release. */
+    private static final long AT_ONCE_NANOS = 2_000_000;
+
+    private final ProgramCluster cluster;
+    private final ProgramSettings settings;
+    private final Observer observer;
+    private final ClientRequests clients;
+    private final MessageLog messages;
+    private final Services services = new Services();
+    private final LinkFaults links = new LinkFaults();
+    private final HeldMessages holds = new HeldMessages(links);
+    private final Map<Link, Long> sentCounts = new HashMap<>();
+    private long messageCount;
+    private boolean staysQuiet;
+
+    /** While a bare majority must show progress, the network behaves as after {@link #beQuiet}. */
+    private int bareCount;
+
+    ProgramNetwork(ProgramCluster cluster, ClientRequests clients, MessageLog messages) {
+        this.cluster = cluster;
+        this.settings = cluster.settings;
+        this.observer = cluster.observer;
+        this.clients = clients;
+        this.messages = messages;
+    }
+
+    long messageCount() {
+        return messageCount;
+    }
+
+    // ---- Messages ----
+
+    /** Handles a message that a program sent. */
+    void sent(ProgramNode from, Message message) {
+        messageCount++;
+        long ledBefore = from.termAsLeader();
+        ProgramNode to = cluster.find(message.to());
+        if (to != null) {
+            travel(from, to, message);
+        } else if (message.to().equals(Message.LAB)) {
+            from.state().reported(message.body(), cluster.utcMillis());
+        } else if (message.to().matches("c\\d+")) {
+            clients.replied(from, message);
+        } else if (services.has(message.to())) {
+            serve(from, message);
+        } else {
+            cluster.broken(from + " sent a message to " + message.to() + ", which does not exist");
+        }
+        observer.sent(from, to, message, ledBefore, cluster.nowNanos());
+    }
+
+    /** Hands a message to its node, unless the node is down. */
+    void deliver(Event.Delivery delivery) {
+        if (delivery.to().ready) {
+            observer.arrives(delivery.to(), delivery.message(), delivery.electionCount());
+            cluster.give(delivery.to(), delivery.message());
+        }
+    }
+
+    private void serve(ProgramNode from, Message request) {
+        long draw = Keyed.key(settings.seed(), Purpose.SERVICE, from.number(), 0, messageCount);
+        Message answer = services.answer(from.name(), request, Keyed.part(draw, 1));
+        long delay = delay(Keyed.part(draw, 2));
+        messages.sent(cluster.nowNanos(), request.line(), cluster.nowNanos());
+        messages.sent(cluster.nowNanos(), answer.line(), cluster.nowNanos() + delay);
+        // A node may ask a service before it answers init, when it gets no other message yet.
+        int life = from.life();
+        cluster.later(
+                delay,
+                new Event.Chore(
+                        () -> {
+                            if (from.life() == life && cluster.isRunning(from)) {
+                                cluster.give(from, answer);
+                            }
+                        }));
+    }
+
+    private void travel(ProgramNode from, ProgramNode to, Message message) {
+        long now = cluster.nowNanos();
+        Judgment judgment = observer.check(from, to, message, cluster.utcMillis());
+        if (judgment.isViolation()) {
+            cluster.broken(judgment);
+        }
+        if (from == to) {
+            messages.sent(now, message.line(), now);
+            cluster.later(0, delivery(to, message));
+            return;
+        }
+        Link link = new Link(from.name(), to.name());
+        long nth = sentCounts.merge(link, 1L, Long::sum);
+        long draw = Keyed.key(settings.seed(), Purpose.NETWORK, from.number(), to.number(), nth);
+        LinkFaults.Passage passage =
+                links.passage(link, message.line().length(), draw, now, _ -> {});
+        var network = settings.network();
+        boolean lost =
+                passage.isLost()
+                        || (!isQuiet()
+                                && Keyed.permille(Keyed.part(draw, 1), network.lossPermille()));
+        lost = lost || !holds.passes(link, delivery(to, message));
+        observer.travels(from, to, !lost && to.isResponsive(), now);
+        if (lost) {
+            messages.sent(now, message.line());
+            return;
+        }
+        long delay = passage.lateNanos() + delay(Keyed.part(draw, 4));
+        // A follower may forward a client's request as it is. Such a message is never duplicated:
+        // the copy would be a second write, which Raft alone cannot prevent.
+        boolean twice =
+                !JsonOperations.REQUESTS.contains(message.type())
+                        && (passage.twice()
+                                || (!isQuiet()
+                                        && Keyed.permille(
+                                                Keyed.part(draw, 2), network.duplicatePermille())));
+        if (twice) {
+            long late = passage.twice() ? LATE_COPY_NANOS : 0;
+            long second =
+                    passage.lateNanos()
+                            + delay(Keyed.part(draw, 3))
+                            + Keyed.between(Keyed.part(draw, 5), 0, late);
+            messages.sent(now, message.line(), now + delay, now + second);
+            observer.reach(Hard.DUPLICATE);
+            cluster.later(delay, delivery(to, message));
+            cluster.later(second, delivery(to, message));
+        } else {
+            messages.sent(now, message.line(), now + delay);
+            cluster.later(delay, delivery(to, message));
+        }
+    }
+
+    private Event.Delivery delivery(ProgramNode to, Message message) {
+        return new Event.Delivery(to, message, observer.electionCount());
+    }
+
+    private long delay(long draw) {
+        var network = settings.network();
+        long most =
+                isQuiet()
+                        ? Math.min(4 * network.minNanos(), network.maxNanos())
+                        : Keyed.permille(draw, network.slowPermille())
+                                ? network.slowMaxNanos()
+                                : network.maxNanos();
+        return Keyed.between(Keyed.part(draw, 1), network.minNanos(), most)
+                + network.exponentialDelay(draw);
+    }
+
+    // ---- Faults ----
+
+    /** Heals all faults of links. */
+    void healAll() {
+        links.healAll();
+        holds.healAll();
+    }
+
+    /** From now on, the network no longer loses, duplicates or slows down messages at random. */
+    void beQuiet() {
+        staysQuiet = true;
+    }
+
+    private boolean isQuiet() {
+        return staysQuiet || bareCount > 0;
+    }
+
+    /** Injects or heals a fault of links, and returns a sentence about it. */
+    String change(ActiveFault fault, boolean injects) {
+        if (fault.kind().equals(FaultKind.PARTITION_BARE_MAJORITY.label())) {
+            bareCount += injects ? 1 : -1;
+            observer.bareMajority(injects);
+        }
+        return injects ? inject(fault) : heal(fault);
+    }
+
+    private String inject(ActiveFault fault) {
+        links.inject(fault, cluster.nowNanos());
+        if (fault.action() instanceof FaultAction.PacketHold hold) {
+            holds.inject(fault, hold);
+            cluster.agenda.removeIf(
+                    event ->
+                            event.what() instanceof Event.Delivery delivery
+                                    && !holds.passes(
+                                            new Link(
+                                                    delivery.message().from(),
+                                                    delivery.to().name()),
+                                            delivery));
+        }
+        return "all messages pass through the lab, which now applies " + fault.action();
+    }
+
+    private String heal(ActiveFault fault) {
+        int count = 0;
+        for (Event.Delivery held : holds.heal(fault)) {
+            long draw = Keyed.key(settings.seed(), Purpose.LATE, fault.id(), 0, ++count);
+            long delay =
+                    Keyed.between(
+                            draw,
+                            1,
+                            Keyed.below(Keyed.part(draw, 1), 3) == 0
+                                    ? AT_ONCE_NANOS
+                                    : LATE_COPY_NANOS);
+            messages.sent(cluster.nowNanos(), held.message().line(), cluster.nowNanos() + delay);
+            cluster.later(delay, held);
+        }
+        LinkFaults.Effect effect = links.heal(fault);
+        return effect == null
+                ? "the links had been healed before"
+                : "the links work again; the fault affected " + effect;
+    }
+}

@@ -1,0 +1,32 @@
+package raft.harness.bin;
+
+import raft.harness.cluster.Invocation;
+
+/** An operation of a client, and the attempt that is in progress. */
+final class Request {
+    final Invocation invocation;
+
+    /** How many nodes were asked. */
+    int askedCount;
+
+    /** The msg_id of the newest attempt. Answers to an earlier one are ignored. */
+    long id;
+
+    /** The node that was asked last. */
+    ProgramNode node;
+
+    /** Whether that node got the request. */
+    boolean delivered;
+
+    boolean ended;
+
+    Request(Invocation invocation, ProgramNode node) {
+        this.invocation = invocation;
+        this.node = node;
+    }
+
+    /** The name of the client in messages. */
+    String client() {
+        return "c" + (invocation.process() + 1);
+    }
+}

@@ -1,0 +1,67 @@
+package raft.harness.messages;
+
+import raft.harness.files.FileFormat;
+
+import java.io.BufferedWriter;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Records every message and when it arrives, one JSON line each. */
+public final class MessageLog implements Closeable {
+    public static final String FILE = "messages.jsonl";
+
+    private final BufferedWriter out;
+    private boolean begun;
+
+    public MessageLog(Path folder) throws IOException {
+        Files.createDirectories(folder);
+        this.out = Files.newBufferedWriter(folder.resolve(FILE));
+    }
+
+    /**
+     * Records a message when it is sent.
+     *
+     * @param message JSON with the sender ("src"), the receiver ("dest") and the content ("body")
+     * @param arrivals arrival time of each copy in nanoseconds; none if the message is lost
+     */
+    public void sent(long nowNanos, String message, long... arrivals) {
+        StringBuilder line = new StringBuilder(message.length() + 60);
+        line.append("{\"sent\":");
+        millis(line, nowNanos);
+        line.append(",\"arrives\":[");
+        for (int i = 0; i < arrivals.length; i++) {
+            line.append(i == 0 ? "" : ",");
+            millis(line, arrivals[i]);
+        }
+        line.append("],\"message\":").append(message).append("}\n");
+        try {
+            out.write(
+                    begun
+                            ? line.toString()
+                            : FileFormat.MESSAGE_LINES.stampedLine(line.toString()));
+            begun = true;
+        } catch (IOException e) {
+            throw new java.io.UncheckedIOException(
+                    "cannot record the messages; free some disk space, or choose another folder",
+                    e);
+        }
+    }
+
+    /**
+     * Appends milliseconds with three decimals. String.format would be much slower, and every
+     * message needs this.
+     */
+    private static void millis(StringBuilder line, long nanos) {
+        long micros = nanos / 1_000;
+        long fraction = micros % 1_000;
+        line.append(micros / 1_000).append(fraction < 10 ? ".00" : fraction < 100 ? ".0" : ".");
+        line.append(fraction);
+    }
+
+    @Override
+    public void close() throws IOException {
+        out.close();
+    }
+}

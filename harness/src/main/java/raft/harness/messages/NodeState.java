@@ -1,0 +1,454 @@
+package raft.harness.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.LogLine;
+import raft.harness.cluster.LogWindow;
+import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Roles;
+import raft.harness.cluster.Snapshot;
+import raft.harness.cluster.Transition;
+import raft.harness.judge.RaftRules;
+import raft.harness.judge.Rules;
+import raft.harness.program.Message;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * The Raft state of a node, as far as the lab knows it. Either the program reports the state in its
+ * {@code step} messages (docs/programs.md), or the lab derives it from the messages between nodes.
+ * Deriving works only with the message names of Maelstrom's Raft guide.
+ */
+public final class NodeState {
+    private static final int TRANSITIONS_MAX = 10_000;
+
+    private final String node;
+    private final RaftRules rules;
+    private final KnownLog log = new KnownLog();
+    private final SilentSnapshots silent;
+    private final Deque<Transition> transitions = new ArrayDeque<>();
+    private String role = "";
+    private long term;
+    private @Nullable String vote;
+
+    /** The leader that this node knows, possibly itself; null if unknown or not reported. */
+    private @Nullable String leader;
+
+    private long commit;
+
+    /** The last index of the newest snapshot that the program has reported, or 0. */
+    private long snapshot;
+
+    /** Whether the program has ever reported a snapshot, so that none must be assumed. */
+    private boolean reportsSnapshots;
+
+    private long transitionCount;
+
+    /**
+     * Whether the program reports its own state. If so, the lab does not derive the state from
+     * messages between nodes.
+     */
+    private boolean reports;
+
+    private boolean reportsLog;
+    private boolean hasOverwritten;
+
+    /** Whether {@link #log} ends where the program's log ends. */
+    private boolean knowsLog = true;
+
+    /**
+     * @param rules checks the changes of this state against Raft's rules
+     */
+    NodeState(String node, RaftRules rules) {
+        this.node = node;
+        this.rules = rules;
+        this.silent = new SilentSnapshots(node, log, rules);
+    }
+
+    public String role() {
+        return role;
+    }
+
+    public long term() {
+        return term;
+    }
+
+    public @Nullable String vote() {
+        return vote;
+    }
+
+    public @Nullable String leader() {
+        return leader;
+    }
+
+    public long commit() {
+        return commit;
+    }
+
+    public long snapshot() {
+        return snapshot;
+    }
+
+    /** Returns the index of the first entry that the node is known to keep outside a snapshot. */
+    public long firstIndex() {
+        return Math.max(log.firstIndex(), snapshot + 1);
+    }
+
+    /** Returns whether the program reports its own state. */
+    boolean reports() {
+        return reports;
+    }
+
+    /** Returns whether the end of the program's log is known. Its beginning may be unknown. */
+    boolean knowsLog() {
+        return reports && knowsLog;
+    }
+
+    /** Returns whether the node is known to lack this entry. */
+    boolean lacks(long index, long entryTerm) {
+        long has = termAt(index);
+        return knowsLog() && (has < 0 ? index > lastIndex() : has != entryTerm);
+    }
+
+    /**
+     * Returns at most how many committed commands the log has, without reads. Each unknown entry
+     * may be one.
+     */
+    long committedWrites() {
+        return log.firstIndex()
+                - 1
+                + log.lines().stream()
+                        .filter(line -> line.index() <= commit && line.kind().equals("command"))
+                        .filter(line -> !line.summary().startsWith("read"))
+                        .count();
+    }
+
+    /** Returns whether an entry of the log was ever replaced by one of another term. */
+    boolean hasOverwritten() {
+        return hasOverwritten;
+    }
+
+    public long lastIndex() {
+        return log.lastIndex();
+    }
+
+    public long lastTerm() {
+        return log.lastTerm();
+    }
+
+    /** Notes the input of the step that the program reports next. Only virtual time knows it. */
+    public void handles(Message input) {
+        silent.handles(input);
+    }
+
+    /** Updates the state from a step of the program, which may leave out unchanged fields. */
+    public void reported(JsonNode step, long millis) {
+        reports |= step.has("role") || step.has("term") || step.has("log");
+        if (step.has("term")) {
+            term(step.get("term").asLong(term), millis);
+        }
+        if (step.has("vote")) {
+            JsonNode voted = step.get("vote");
+            vote(voted.isNull() ? null : voted.asString(""), millis);
+        }
+        String newRole = step.has("role") ? Roles.named(step.get("role").asString("")) : role;
+        long newCommit = step.path("commit").asLong(commit);
+        reportedLog(step, newCommit, newRole.equals("leader"), millis);
+        role(newRole, millis);
+        if (step.path("leader").isString()) {
+            leader = step.path("leader").asString();
+        }
+        commit(newCommit, millis);
+    }
+
+    private void reportedLog(JsonNode step, long newCommit, boolean leads, long millis) {
+        long lastBefore = lastIndex();
+        JsonNode change = step.path("log");
+        Snapshot reported = Snapshot.of(step);
+        reportsSnapshots |= reported != null;
+        reportsLog |= change.isObject();
+        if (reported != null && reported.index() != snapshot) {
+            snapshot(reported, millis);
+        }
+        boolean mayHide = !reportsSnapshots && reportsLog && (knowsLog || change.isObject());
+        if (mayHide && silent.see(change, commit, newCommit, leads)) {
+            knowsLog = false;
+        } else if (change.isObject()) {
+            knowsLog = true;
+            long from = Math.max(1, change.path("from").asLong(1));
+            if (change.path("entries").isEmpty()) {
+                // Removing entries leaves a snapshot as it is.
+                long covered = Math.max(snapshot, Math.min(log.firstIndex() - 1, newCommit));
+                from = Math.max(from, covered + 1);
+            }
+            log(from, change.path("entries").values(), millis);
+        }
+        if (knowsLog) {
+            truncated(lastBefore, millis);
+        }
+    }
+
+    /** Keeps the entries after a snapshot only if the log has the snapshot's last entry (§7). */
+    private void snapshot(Snapshot now, long millis) {
+        snapshot = now.index();
+        long lastTerm = now.term() >= 0 ? now.term() : rules.committedTerm(snapshot);
+        if (snapshot >= log.firstIndex() && (lastTerm < 0 || termAt(snapshot) != lastTerm)) {
+            knowsLog &= lastTerm >= 0 || snapshot >= lastIndex();
+            log.restartAfter(snapshot, lastTerm);
+        }
+        changed("snapshot", snapshot + "", "has a snapshot up to " + snapshot, millis);
+        if (now.term() >= 0) {
+            rules.committed(node, snapshot, now.term());
+        }
+    }
+
+    /** Updates the state from a message that this node sent. */
+    void sent(Message message, long millis) {
+        JsonNode body = message.body();
+        long said = body.path("term").asLong(-1);
+        if (reports || !RaftMessages.isKnown(message) || said < term) {
+            return;
+        }
+        boolean isNewTerm = said > term;
+        term(said, millis);
+        switch (message.type()) {
+            case "request_vote" -> role("candidate", millis);
+            case "append_entries" -> {
+                role("leader", millis);
+                if (body.has("prev_log_index")) {
+                    holds(body, millis);
+                }
+                commit(body.path("leader_commit").asLong(commit), millis);
+            }
+            default -> {
+                // A rejection does not prove that the node is a follower: leaders and candidates
+                // also reject requests.
+                if (isNewTerm || role.isEmpty() || body.path("success").asBoolean(false)) {
+                    role("follower", millis);
+                }
+            }
+        }
+    }
+
+    /**
+     * Notes the term in a message of any type that this node sent. A leader that mentions a newer
+     * term has stepped down, even if the lab does not know that type of message.
+     */
+    public void mentioned(Message message, long millis) {
+        if (role.equals("leader")
+                && !message.to().equals(Message.LAB)
+                && message.body().path("term").asLong(0) > term
+                && term > 0) {
+            role("follower", millis);
+        }
+    }
+
+    /** Records a vote that this node granted. */
+    void votedFor(String candidate, long millis) {
+        if (!reports) {
+            vote(candidate, millis);
+        }
+    }
+
+    /**
+     * Records an append_entries request that this node accepted.
+     *
+     * @param sender the leader
+     * @param request the request's body, with prev_log_index, entries and leader_commit
+     */
+    void accepted(String sender, JsonNode request, long millis) {
+        if (!reports) {
+            leader = sender;
+            long last = holds(request, millis);
+            commit(
+                    Math.max(commit, Math.min(request.path("leader_commit").asLong(commit), last)),
+                    millis);
+        }
+    }
+
+    /**
+     * Records that this node has the entries of an append_entries request. As in Raft, only a
+     * conflict replaces entries, so a late request changes nothing.
+     *
+     * @return the index of the request's last entry
+     */
+    private long holds(JsonNode request, long millis) {
+        JsonNode entries = request.path("entries");
+        long from = request.path("prev_log_index").asLong(0) + 1;
+        long first = log.firstIndex();
+        int same = 0;
+        while (same < entries.size()
+                && (from + same < first
+                        || termAt(from + same) == entries.path(same).path("term").asLong(0))) {
+            same++;
+        }
+        if (same < entries.size()) {
+            long lastBefore = lastIndex();
+            log(from + same, entries.valueStream().skip(same).toList(), millis);
+            truncated(lastBefore, millis);
+        }
+        return from - 1 + entries.size();
+    }
+
+    /**
+     * Resets the state for a new process. The lab does not know what is on the node's disk until
+     * the program reports it.
+     */
+    void restarted(long millis) {
+        role = "";
+        changed("role", "", "starts", millis);
+        vote = null;
+        leader = null;
+        commit = 0;
+        snapshot = 0;
+        log.restartAfter(0, -1);
+        silent.restarted();
+        knowsLog = false;
+        term = 0;
+    }
+
+    private void term(long now, long millis) {
+        if (now != term) {
+            term = now;
+            vote = null;
+            leader = null;
+            changed("term", "", "term " + now, millis);
+        }
+    }
+
+    private void vote(@Nullable String now, long millis) {
+        if (now != null && !now.equals(vote)) {
+            changed("vote", now, "votes for " + now, millis);
+        }
+        vote = now;
+    }
+
+    private void role(String now, long millis) {
+        if (!now.equals(role)) {
+            changed("role", now, (role.isEmpty() ? "start" : role) + " -> " + now, millis);
+            role = now;
+            if (now.equals("leader") && reports && knowsLog) {
+                rules.leads(node, term, log.firstIndex(), this::termAt);
+            }
+            if (now.equals("leader") && !reports) {
+                leader = node;
+            } else if (node.equals(leader)) {
+                leader = null;
+            }
+        }
+    }
+
+    private void commit(long now, long millis) {
+        if (now != commit) {
+            long first = Math.max(commit + 1, log.firstIndex());
+            for (long index = first; reports && index <= Math.min(now, lastIndex()); index++) {
+                rules.committed(node, index, termAt(index));
+            }
+            commit = now;
+            changed("commit", now + "", "committed up to " + now, millis);
+        }
+    }
+
+    /** Returns the term of an entry, or -1 if it is unknown or the log does not have it. */
+    long termAt(long index) {
+        return log.termAt(index);
+    }
+
+    /** Replaces the log from this index on. */
+    private void log(long from, Iterable<JsonNode> entries, long millis) {
+        long replaced = termAt(from);
+        hasOverwritten |=
+                replaced >= 0
+                        && entries.iterator().hasNext()
+                        && entries.iterator().next().path("term").asLong(replaced) != replaced;
+        log.endBefore(from);
+        long index = from;
+        for (JsonNode entry : entries) {
+            LogLine added = LogLine.of(index++, entry);
+            log.add(added);
+            long termBefore = termAt(added.index() - 1);
+            if (reports && added.term() > 0 && added.term() < termBefore) {
+                rules.broken(
+                        Rules.LOG_MATCHING,
+                        node
+                                + " has an entry of term "
+                                + added.term()
+                                + " at index "
+                                + added.index()
+                                + ", behind one of term "
+                                + termBefore
+                                + "; no leader has such a log");
+            }
+            changed("log", added.index() + "/" + added.term(), added.summary(), millis);
+        }
+    }
+
+    private void truncated(long lastBefore, long millis) {
+        if (lastIndex() < lastBefore) {
+            changed(
+                    "truncate",
+                    (lastIndex() + 1) + "",
+                    "truncates its log after " + lastIndex(),
+                    millis);
+        }
+    }
+
+    private void changed(String topic, String value, String words, long millis) {
+        var change = new Transition(node, ++transitionCount, millis, topic, term, value, words);
+        transitions.addLast(change);
+        // Derived commits and truncations may be inexact, so the rules check only reported ones.
+        if (reports || !(topic.equals("commit") || topic.equals("truncate"))) {
+            rules.see(change);
+        }
+        if (transitions.size() > TRANSITIONS_MAX) {
+            transitions.removeFirst();
+        }
+    }
+
+    List<Transition> transitionsAfter(long number) {
+        return transitions.stream().filter(each -> each.number() > number).toList();
+    }
+
+    private boolean hidesLog() {
+        return !reportsLog && log.lines().isEmpty();
+    }
+
+    public LogWindow window(long fromIndex, int count) {
+        if (hidesLog()) {
+            return LogWindow.missing(node, "the program does not report its log");
+        }
+        return new LogWindow(
+                node,
+                "",
+                firstIndex(),
+                commit,
+                log.lines().stream()
+                        .filter(line -> line.index() >= Math.max(fromIndex, firstIndex()))
+                        .limit(count)
+                        .toList());
+    }
+
+    NodeStatus status(boolean up) {
+        if (!up) {
+            return NodeStatus.unreachable(node);
+        }
+        ObjectNode json = Message.JSON.createObjectNode();
+        json.put("id", node);
+        json.put("role", role);
+        json.put("term", term);
+        json.put("votedFor", vote);
+        json.put("leader", leader);
+        json.put("commitIndex", commit);
+        json.put("lastIndex", hidesLog() ? null : lastIndex());
+        if (snapshot > 0) {
+            json.put("snapshotIndex", snapshot);
+        }
+        return new NodeStatus(
+                node, true, role, term, leader, commit, commit, lastIndex(), json.toString());
+    }
+}

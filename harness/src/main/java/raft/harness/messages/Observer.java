@@ -1,0 +1,186 @@
+package raft.harness.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.LogWindow;
+import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Transition;
+import raft.harness.judge.Hard;
+import raft.harness.judge.Judgment;
+import raft.harness.program.Message;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Follows a cluster of programs by its messages, and answers questions about the cluster: which
+ * node leads, what the logs hold, and which {@link Hard} situations the run has reached. It never
+ * changes the run.
+ */
+public final class Observer {
+    private final List<ObservedNode> nodes;
+    private final Runnable onElection;
+    private final RaftMessages raftMessages;
+    private final Traffic traffic;
+    private final HardSituations hard = new HardSituations();
+    private final Standstill standstill = new Standstill();
+    private long writtenCount;
+    private long writtenBeforeBare;
+
+    /**
+     * @param keepsState whether the program keeps its state on disk
+     * @param onElection called as soon as a node is seen to be a new leader
+     */
+    public Observer(List<? extends ObservedNode> nodes, boolean keepsState, Runnable onElection) {
+        this.nodes = List.copyOf(nodes);
+        this.onElection = onElection;
+        this.raftMessages = new RaftMessages(nodes.size(), keepsState);
+        this.traffic = new Traffic(nodes.size());
+    }
+
+    // ---- What happens ----
+
+    /** Reads a message between nodes when it is sent. Returns whether it breaks a rule of Raft. */
+    public Judgment check(ObservedNode from, ObservedNode to, Message message, long millis) {
+        return raftMessages.sent(from, to, message, millis);
+    }
+
+    /**
+     * Notes that a message is on its way to another node. If the programs tell nothing about their
+     * roles, only this traffic shows the leader.
+     *
+     * @param arrives whether the receiver will get the message
+     */
+    public void travels(ObservedNode from, ObservedNode to, boolean arrives, long nowNanos) {
+        if (isMute() && traffic.sent(from.number, to.number, arrives, nowNanos)) {
+            elected(from, 0);
+        }
+    }
+
+    /**
+     * Takes each message that a node sends, after its state has been updated.
+     *
+     * @param to null if the receiver is not a node
+     * @param ledBefore the sender's {@link ObservedNode#termAsLeader} before this message
+     */
+    public void sent(
+            ObservedNode from,
+            @Nullable ObservedNode to,
+            Message message,
+            long ledBefore,
+            long nowNanos) {
+        standstill.sent(from, to, message, nowNanos);
+        if (from.state.role().equals("leader") && from.state.term() != ledBefore) {
+            elected(from, from.state.term());
+        }
+    }
+
+    /**
+     * Notes that a message of a node reaches another node.
+     *
+     * @param electionCount the {@link #electionCount} when the message was sent
+     */
+    public void arrives(ObservedNode to, Message message, long electionCount) {
+        // The votes for a leader and its first messages are sent just before the lab counts it.
+        if (hard.electionCount() - electionCount > 1
+                || message.body().path("term").asLong(Long.MAX_VALUE) < to.state.term()) {
+            hard.reach(Hard.OLD_MESSAGE);
+        }
+    }
+
+    /** Notes that a node's process gets a message of any sender. */
+    public void received(ObservedNode node, Message message) {
+        raftMessages.received(node, message);
+    }
+
+    /** Notes an answer to a client that is waiting for it. */
+    public void answered(Message answer) {
+        writtenCount += answer.type().matches("write_ok|cas_ok|txn_ok") ? 1 : 0;
+    }
+
+    /** Notes the start or the end of a partition that leaves only a bare majority. */
+    public void bareMajority(boolean begins) {
+        if (!begins && writtenCount > writtenBeforeBare) {
+            hard.reach(Hard.BARE_MAJORITY);
+        }
+        writtenBeforeBare = writtenCount;
+    }
+
+    /** Notes a situation that messages do not show. */
+    public void reach(Hard situation) {
+        hard.reach(situation);
+    }
+
+    private void elected(ObservedNode leader, long term) {
+        hard.elected(leader, term, writtenCount);
+        onElection.run();
+    }
+
+    // ---- What is known ----
+
+    /** Returns how many leaders have been elected. */
+    public long electionCount() {
+        return hard.electionCount();
+    }
+
+    /** Returns the number of writes that nodes have answered with success. */
+    public long writtenCount() {
+        return writtenCount;
+    }
+
+    public NodeStatus status(ObservedNode node, boolean up) {
+        NodeStatus status = node.state.status(up);
+        return isMute() ? traffic.guessed(status, node.number) : status;
+    }
+
+    /**
+     * Returns whether the programs tell nothing about their roles, in steps or in messages that the
+     * lab knows.
+     */
+    private boolean isMute() {
+        for (ObservedNode node : nodes) {
+            if (node.state.reports() || node.state.term() > 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    public List<LogWindow> logs(long fromIndex, int count) {
+        return nodes.stream().map(node -> node.state.window(fromIndex, count)).toList();
+    }
+
+    /**
+     * @param after for each node, the last transition that the caller knows
+     */
+    public List<Transition> transitions(Map<String, Transition> after) {
+        List<Transition> found = new ArrayList<>();
+        for (ObservedNode node : nodes) {
+            Transition last = after.get(node.name);
+            found.addAll(node.state.transitionsAfter(last == null ? 0 : last.number()));
+        }
+        return found;
+    }
+
+    /**
+     * Says where the progress of a stuck cluster ended; "" if nothing is known.
+     *
+     * @param away the nodes that a fault keeps away
+     */
+    public String standstill(Set<String> away) {
+        return standstill.words(nodes.stream().filter(node -> !away.contains(node.name)).toList());
+    }
+
+    public Set<Hard> reached() {
+        Set<Hard> reached = hard.reached();
+        if (nodes.stream().anyMatch(node -> node.life > 1)) {
+            reached.add(Hard.RESTART);
+        }
+        if (nodes.stream().anyMatch(node -> node.state.hasOverwritten())) {
+            reached.add(Hard.OVERWRITTEN);
+        }
+        return reached;
+    }
+}
