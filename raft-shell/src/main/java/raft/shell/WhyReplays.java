@@ -23,8 +23,8 @@ import raft.shell.history.Histories;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.repl.LineWords;
-import raft.shell.test.SimCommand;
-import raft.shell.timetravel.StoryView;
+import raft.shell.test.SimReplayCommand;
+import raft.shell.view.StoryView;
 import raft.shell.view.TextLines;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -104,7 +104,7 @@ final class WhyReplays {
                                     .asCommandLineList()
                                     .getLast()
                                     .getCommand()
-                            instanceof SimCommand.Replay replay
+                            instanceof SimReplayCommand replay
                     && !call.words().stream().anyMatch(word -> word.startsWith(Consent.OPTION))) {
                 return replay.nodes();
             }
@@ -181,7 +181,7 @@ final class WhyReplays {
 
     /** Runs a command line of 'sim replay'. */
     private Replayed replay(String line, Showed original) {
-        List<SimCommand.Replay> ran = new ArrayList<>();
+        List<SimReplayCommand> ran = new ArrayList<>();
         try (Session there = new Session(histories.root(), _ -> {})) {
             var call = translated(there, line);
             CommandLine.IExecutionStrategy usual = call.parser().getExecutionStrategy();
@@ -189,14 +189,14 @@ final class WhyReplays {
                     .setExecutionStrategy(
                             parsed -> {
                                 if (parsed.asCommandLineList().getLast().getCommand()
-                                        instanceof SimCommand.Replay replay) {
+                                        instanceof SimReplayCommand replay) {
                                     replay.explainOnly(original);
                                     ran.add(replay);
                                 }
                                 return usual.execute(parsed);
                             });
             int status = call.execute(histories.out(), histories.err());
-            return new Replayed(status, ran.stream().anyMatch(SimCommand.Replay::wasOtherRun));
+            return new Replayed(status, ran.stream().anyMatch(SimReplayCommand::wasOtherRun));
         }
     }
 

@@ -147,11 +147,15 @@ public record Scenario(
      * Returns a random scenario. The seed determines the options, the fault plan and the workload.
      */
     public static Scenario ofSeed(long seed, long runMillis) {
-        return ofSeed(seed, runMillis, workload(seed));
+        return ofSeed(seed, runMillis, null);
     }
 
-    /** As {@link #ofSeed(long, long)}, but with a given workload. */
-    public static Scenario ofSeed(long seed, long runMillis, String workload) {
+    /**
+     * As {@link #ofSeed(long, long)}, but with a given workload.
+     *
+     * @param workload null to let the seed choose
+     */
+    public static Scenario ofSeed(long seed, long runMillis, @Nullable String workload) {
         SimOptions drawn = SimOptions.swarm(seed);
         SimOptions options = losesPowerOnly(seed) ? drawn.testingLogs() : drawn;
         return new Scenario(
@@ -161,7 +165,7 @@ public record Scenario(
                 60,
                 10,
                 OPERATION_TIMEOUT_NANOS,
-                workload,
+                workload == null ? workload(seed) : workload,
                 null);
     }
 

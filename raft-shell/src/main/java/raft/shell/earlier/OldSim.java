@@ -8,8 +8,9 @@ import picocli.CommandLine.Option;
 import raft.harness.judge.Rules;
 import raft.harness.search.Score;
 import raft.shell.command.SecondsOption;
-import raft.shell.test.SimCommand;
+import raft.shell.test.SimReplayCommand;
 import raft.shell.test.SimRunCommand;
+import raft.shell.test.SimScoreCommand;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -35,7 +36,7 @@ final class OldSim {
     }
 
     @Command(name = "replay")
-    static final class Replay extends SimCommand.Replay {
+    static final class Replay extends SimReplayCommand {
         @Override
         protected boolean endsAfterCheck() {
             return true;
@@ -43,7 +44,7 @@ final class OldSim {
     }
 
     @Command(name = "score")
-    static final class ScoreBugs extends SimCommand.ScoreBugs {
+    static final class ScoreBugs extends SimScoreCommand {
         @Option(names = "--seconds", hidden = true, converter = SecondsOption.class)
         int seconds = 60;
 

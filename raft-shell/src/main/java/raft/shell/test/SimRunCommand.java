@@ -201,7 +201,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!fromFile.isEmpty()) {
-            SimCommand.print(spec.commandLine().getErr(), fromFile);
+            SimOutput.print(spec.commandLine().getErr(), fromFile);
         }
         count = givenCount != null ? givenCount : budget > 0 ? Integer.MAX_VALUE : 1000;
         if (count < 1 || jobs < 1 || jobs > 256) {
@@ -222,7 +222,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
                     spec.commandLine(),
                     "--time-limit must be between " + secondsMin + "s and 3600s");
         }
-        SimCommand.checkWorkload(
+        SimArguments.checkWorkload(
                 spec,
                 programs.isGiven() ? programs.workload(workload) : workload,
                 programs.isGiven());
@@ -238,7 +238,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         if (programs.isGiven()) {
             runs = programs.runs(bug);
         }
-        NodeCode code = runs == null ? SimCommand.code(spec, bug) : runs.code();
+        NodeCode code = runs == null ? SimArguments.code(spec, bug) : runs.code();
         if (runs != null) {
             checkRepeats(runs);
         }
@@ -308,7 +308,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
     private void checkRepeats(ProgramRuns program) {
         String difference = program.difference(scenario(firstSeed));
         if (!difference.isEmpty()) {
-            SimCommand.print(
+            SimOutput.print(
                     spec.commandLine().getErr(), "a seed does not repeat the run: " + difference);
         }
     }
@@ -318,7 +318,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         if (program != null) {
             return program.scenario(seed, nodes, seconds * 1000L, programs.workload(workload));
         }
-        return SimCommand.scenario(seed, seconds * 1000L, workload);
+        return Scenario.ofSeed(seed, seconds * 1000L, workload);
     }
 
     private CampaignFolder.Parameters parameters() {
@@ -404,7 +404,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
 
     private synchronized void print(String line) {
         clear();
-        SimCommand.print(spec.commandLine().getOut(), line);
+        SimOutput.print(spec.commandLine().getOut(), line);
     }
 
     /** Shows the progress until the next line is printed. */
@@ -445,7 +445,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
                 print("seed " + seed + " was not shrunk. " + other);
                 continue;
             }
-            SimCommand.print(
+            SimOutput.print(
                     spec.commandLine().getErr(),
                     "shrinking seed " + seed + " for up to " + shrinkSeconds() + " s");
             Path file = folder.scenario(seed);

@@ -41,7 +41,6 @@ import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.subject.LabFiles;
 import raft.shell.subject.ProgramOptions;
-import raft.shell.test.SimCommand;
 import raft.shell.view.Paint;
 import raft.shell.view.TextLines;
 
@@ -157,7 +156,7 @@ public final class LoadCommand extends Verb {
     private Scenario scenario(long seed) {
         ProgramRuns program = runs;
         return program == null
-                ? SimCommand.scenario(seed, time.toMillis(), workload)
+                ? Scenario.ofSeed(seed, time.toMillis(), workload)
                 : program.scenario(seed, nodes, time.toMillis(), programs.workload(workload));
     }
 

@@ -15,6 +15,7 @@ import raft.harness.sim.travel.Story;
 import raft.harness.sim.travel.Travel;
 import raft.shell.drive.LookCommands;
 import raft.shell.live.UsageException;
+import raft.shell.view.StoryView;
 import raft.shell.view.TextLines;
 
 import java.time.Instant;

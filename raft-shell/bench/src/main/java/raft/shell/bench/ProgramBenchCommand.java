@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.shell.test.SimCommand;
+import raft.shell.test.SimOutput;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -38,10 +38,10 @@ public final class ProgramBenchCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         var figures =
                 ProgramBench.measure(
-                        quick ? 1 : 5, quick ? 3 : 5, line -> SimCommand.print(out, line));
+                        quick ? 1 : 5, quick ? 3 : 5, line -> SimOutput.print(out, line));
         Map<String, Object> all = new LinkedHashMap<>(figures);
-        all.put("search", SearchBench.measure(quick ? 1 : 5, line -> SimCommand.print(out, line)));
-        SimCommand.print(out, JsonMapper.shared().writeValueAsString(all));
+        all.put("search", SearchBench.measure(quick ? 1 : 5, line -> SimOutput.print(out, line)));
+        SimOutput.print(out, JsonMapper.shared().writeValueAsString(all));
         return 0;
     }
 }

@@ -1,8 +1,6 @@
-package raft.shell.timetravel;
+package raft.shell.view;
 
 import raft.harness.sim.travel.Story;
-import raft.shell.command.Verb;
-import raft.shell.view.TextLines;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +16,8 @@ public final class StoryView {
             String when =
                     String.format(
                             Locale.ROOT,
-                            "%11s  #%-6d ",
-                            Verb.seconds(line.moment().occurrence().timeNanos()),
+                            "%9.3f s  #%-6d ",
+                            line.moment().occurrence().timeNanos() / 1e9,
                             line.moment().number());
             lines.addAll(TextLines.beside(when, line.words(), width));
         }

@@ -1,0 +1,26 @@
+package raft.shell.test;
+
+import raft.shell.view.TextLines;
+
+import java.io.PrintWriter;
+
+/** Prints each line at once, because a simulation may run for a long time until the next one. */
+public final class SimOutput {
+    private SimOutput() {}
+
+    public static void print(PrintWriter out, String line) {
+        out.println(line);
+        out.flush();
+    }
+
+    /** Prints sentences, wrapped to the width of the terminal. Prints nothing for "". */
+    static void note(PrintWriter out, String sentences) {
+        if (!sentences.isEmpty()) {
+            TextLines.wrap(
+                            "",
+                            sentences,
+                            Integer.getInteger("raft.terminal.columns", Integer.MAX_VALUE))
+                    .forEach(line -> print(out, line));
+        }
+    }
+}

@@ -1,0 +1,249 @@
+package raft.shell.test;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import raft.checker.EventLine;
+import raft.checker.Verdict;
+import raft.checker.history.HistoryEvent;
+import raft.harness.judge.Outcome;
+import raft.harness.plan.NodeChoice;
+import raft.harness.plan.Scenario;
+import raft.harness.search.Divergence;
+import raft.harness.search.Original;
+import raft.harness.search.Reproduction;
+import raft.harness.search.SelfCheck;
+import raft.harness.search.Showed;
+import raft.harness.sim.NodeCode;
+import raft.harness.sim.SimRun;
+import raft.harness.sim.SimulatedCluster;
+import raft.harness.sim.travel.Journey;
+import raft.harness.sim.travel.JourneyFile;
+import raft.harness.sim.travel.Moment;
+import raft.harness.sim.travel.OtherRunException;
+import raft.harness.sim.travel.Recorded;
+import raft.harness.sim.travel.Reenactment;
+import raft.harness.sim.travel.Story;
+import raft.shell.command.Consent;
+import raft.shell.command.ExitStatus;
+import raft.shell.view.StoryView;
+import raft.shell.view.TextLines;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+
+/** {@code ./raft sim replay}: repeats a run or a saved session, and explains its failure. */
+@Command(
+        name = "replay",
+        mixinStandardHelpOptions = true,
+        description = "Repeat a run, and show what led to its failure",
+        footer = {"Examples:", "  ./raft sim replay 42", "  ./raft sim replay found.json"})
+public class SimReplayCommand implements Callable<Integer> {
+    private static final int STORY_LINES = 8;
+
+    @Mixin ChosenRun chosen = new ChosenRun();
+
+    @Mixin Consent consent = new Consent();
+
+    @Option(names = "--events", description = "print every event")
+    boolean events;
+
+    @Option(names = "--check", description = "check that repeating the run gives the same events")
+    boolean check;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    /** The run that 'why' asks about; null for the command itself. */
+    private @Nullable Showed asked;
+
+    private boolean wasOtherRun;
+
+    /** Makes this command explain only the given run, and no other that the replay gives. */
+    public void explainOnly(Showed original) {
+        asked = original;
+    }
+
+    /** Returns the nodes that the command line names. */
+    public NodeChoice nodes() {
+        return chosen.nodeChoice();
+    }
+
+    /** Returns whether the replay was not the run of {@link #explainOnly}. */
+    public boolean wasOtherRun() {
+        return wasOtherRun;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        PrintWriter out = spec.commandLine().getOut();
+        chosen.useNodesOfItsRun(out, consent);
+        if (JourneyFile.isOne(Path.of(chosen.what))) {
+            return journey(JourneyFile.read(Path.of(chosen.what)), out);
+        }
+        Original original = chosen.original(spec, asked);
+        Scenario scenario = original.scenario();
+        SimOutput.print(out, chosen.programs.words(scenario));
+        NodeCode code = chosen.code(spec);
+        if (check) {
+            String difference = SelfCheck.check(scenario, code);
+            SimOutput.print(
+                    out,
+                    difference.isEmpty() ? "the repeated run had the same events" : difference);
+            if (!difference.isEmpty()) {
+                return ExitStatus.VIOLATION;
+            }
+            if (endsAfterCheck()) {
+                return ExitStatus.VALID;
+            }
+        }
+        Reproduction found = Reproduction.of(original, code);
+        if (events) {
+            SimRun.Result result = SimRun.run(found.scenario(), code, told(out));
+            SimOutput.note(out, found.note(result, chosen.nodeChoice()));
+            return verdict(out, original, found, result);
+        }
+        Recorded run = Recorded.of(found.scenario(), code);
+        String note = found.note(run.result(), chosen.nodeChoice());
+        SimOutput.note(out, note);
+        wasOtherRun = asked != null && !note.isEmpty();
+        if (wasOtherRun && run.result().failed()) {
+            return ExitStatus.VIOLATION;
+        }
+        int status = verdict(out, original, found, run.result());
+        if (run.result().failed() && run.isSeenToFail()) {
+            explain(out, found.scenario(), run, code);
+        }
+        return status;
+    }
+
+    /** Whether {@code --check} is all that the command does with a scenario. */
+    protected boolean endsAfterCheck() {
+        return false;
+    }
+
+    private static SimulatedCluster.Trace told(PrintWriter out) {
+        return (number, nanos, digest, words) ->
+                out.printf(
+                        Locale.ROOT, "%7d %11.6f %016x %s%n", number, nanos / 1e9, digest, words);
+    }
+
+    private static int verdict(
+            PrintWriter out, Original original, Reproduction found, SimRun.Result result) {
+        Outcome outcome = found.outcome(result.judgment().outcome());
+        SimOutput.print(
+                out,
+                String.format(
+                        Locale.ROOT,
+                        "%s after %d events, %.3f simulated seconds, digest %016x",
+                        outcome.label().toUpperCase(Locale.ROOT),
+                        result.eventCount(),
+                        result.simulatedNanos() / 1e9,
+                        result.digest()));
+        if (!result.judgment().words().isEmpty()) {
+            SimOutput.print(out, result.judgment().words());
+        }
+        SimOutput.note(out, outcome == Outcome.VALID ? original.caveat() : "");
+        return outcome.exitStatus();
+    }
+
+    /** Prints the operations that contradict each other, and what led to the failure. */
+    private static void explain(PrintWriter out, Scenario scenario, Recorded run, NodeCode code) {
+        int width = Integer.getInteger("raft.terminal.columns", 80);
+        long untilNanos = run.endNanos();
+        if (run.result().judgment().rule().isOfHistory()
+                && SimRun.check(scenario, run.result().history())
+                        instanceof Verdict.Violation violation) {
+            SimOutput.print(out, "");
+            SimOutput.print(out, "The operations that matter:");
+            for (HistoryEvent event : violation.explanation().events()) {
+                SimOutput.print(out, TextLines.fit(EventLine.of(event), width));
+                untilNanos = event.timeNanos();
+            }
+        }
+        SimOutput.print(out, "");
+        try {
+            List<Story.Line> story = Story.ofViolation(run, code, untilNanos, STORY_LINES);
+            SimOutput.print(out, "How it came about, newest first:");
+            StoryView.lines(story, width).forEach(line -> SimOutput.print(out, line));
+        } catch (OtherRunException e) {
+            SimOutput.note(out, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Repeats a session that was saved in the shell. */
+    private int journey(Journey saved, PrintWriter out) throws IOException, InterruptedException {
+        boolean isNamed = chosen.bug != null || chosen.programs.isGiven();
+        if (!isNamed) {
+            consent.require(new NodeChoice(null, saved.plant()), Path.of(chosen.what));
+        }
+        NodeCode code = isNamed ? chosen.code(spec) : SimArguments.code(spec, saved.plant());
+        Reenactment.Result repeated = Reenactment.of(saved, code);
+        SimOutput.note(out, repeated.note());
+        Journey journey = repeated.journey();
+        Journey.Result result = journey.replay(code, events ? moments(out) : moment -> {});
+        if (check) {
+            Journey.Result again = journey.replay(code, moment -> {});
+            boolean equal = again.equals(result);
+            SimOutput.print(
+                    out,
+                    equal
+                            ? "the repeated run had the same events"
+                            : "the repeated run was NOT the same");
+            if (!equal) {
+                return ExitStatus.VIOLATION;
+            }
+        }
+        // Other events may miss a violation that the session showed.
+        boolean same = result.same() && !repeated.reenacted();
+        Outcome outcome =
+                same || result.judgment().isViolation()
+                        ? result.judgment().outcome()
+                        : Outcome.UNKNOWN;
+        SimOutput.print(
+                out,
+                String.format(
+                        Locale.ROOT,
+                        "%s after %d events, %.3f simulated seconds, digest %016x",
+                        outcome.label().toUpperCase(Locale.ROOT),
+                        result.eventCount(),
+                        result.nanos() / 1e9,
+                        result.digest()));
+        SimOutput.print(
+                out,
+                same
+                        ? "the replay matches the recording up to event #" + saved.eventCount()
+                        : "the replay does NOT match the recording up to event #"
+                                + saved.eventCount());
+        if (!result.same()) {
+            SimOutput.note(out, Divergence.ofSession(chosen.programs.isGiven()));
+        }
+        if (!result.judgment().words().isEmpty()) {
+            SimOutput.print(out, result.judgment().words());
+        }
+        return outcome.exitStatus();
+    }
+
+    private static Consumer<Moment> moments(PrintWriter out) {
+        return moment -> {
+            out.printf(
+                    Locale.ROOT,
+                    "%7d %11.6f %s%n",
+                    moment.number(),
+                    moment.occurrence().timeNanos() / 1e9,
+                    moment.occurrence().what());
+            moment.changes().forEach(change -> out.println("                    " + change));
+        };
+    }
+}

@@ -1,0 +1,109 @@
+package raft.shell.test;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import raft.harness.files.ShellWords;
+import raft.harness.judge.Outcome;
+import raft.harness.plan.Scenario;
+import raft.harness.search.Minimiser;
+import raft.harness.search.Original;
+import raft.harness.search.Reproduction;
+import raft.harness.search.Shrunk;
+import raft.harness.sim.NodeCode;
+import raft.harness.sim.SimRun;
+import raft.shell.command.Consent;
+import raft.shell.command.ExitStatus;
+import raft.shell.command.SecondsOption;
+import raft.shell.live.UsageException;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+
+/** {@code ./raft sim shrink}: makes a failing run smaller, and saves it. */
+@Command(
+        name = "shrink",
+        mixinStandardHelpOptions = true,
+        description = "Make a failing run smaller and save it",
+        footer = {"Example: raft sim shrink 8 --bug M1"})
+final class SimShrinkCommand implements Callable<Integer> {
+    @Mixin ChosenRun chosen = new ChosenRun();
+
+    @Mixin Consent consent = new Consent();
+
+    @Option(
+            names = "--budget",
+            paramLabel = "DURATION",
+            converter = SecondsOption.class,
+            defaultValue = "60",
+            description = "real time for shrinking (default: 60s)")
+    int budget;
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            defaultValue = "small.json",
+            description = "file to write (default: small.json)")
+    Path file = Path.of("small.json");
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        PrintWriter out = spec.commandLine().getOut();
+        Path input = Path.of(chosen.what);
+        if (Files.exists(input) && Files.exists(file) && Files.isSameFile(input, file)) {
+            throw new UsageException(
+                    "shrinking would overwrite " + input + "; name another file with --file");
+        }
+        chosen.useNodesOfItsRun(out, consent);
+        NodeCode code = chosen.code(spec);
+        Original original = chosen.original(spec, null);
+        Reproduction found = Reproduction.of(original, code);
+        Scenario scenario = found.scenario();
+        SimRun.Result first = SimRun.run(scenario, code, null);
+        SimOutput.note(out, found.note(first, chosen.nodeChoice()));
+        if (!first.failed()) {
+            SimOutput.print(out, "this run does not fail, so there is nothing to shrink");
+            SimOutput.note(out, original.caveat());
+            return found.outcome(Outcome.VALID).exitStatus();
+        }
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        SimOutput.print(
+                spec.commandLine().getErr(),
+                "shrinking for up to " + budget + " s; " + file + " holds the smallest run so far");
+        Shrunk small = Shrunk.of(scenario, first, code, chosen.nodeChoice(), budget, file);
+        String difference = small.difference();
+        SimRun.Result last = small.result();
+        SimOutput.print(
+                out,
+                "broken rule: "
+                        + first.judgment().rule()
+                        + "; number of events: "
+                        + first.eventCount()
+                        + " -> "
+                        + last.eventCount());
+        SimOutput.print(out, Minimiser.size(scenario) + " -> " + Minimiser.size(small.scenario()));
+        SimOutput.print(out, last.judgment().words());
+        SimOutput.print(
+                out,
+                difference.isEmpty()
+                        ? "a second run gave the same events"
+                        : "a second run gave other events: " + difference);
+        SimOutput.print(
+                out,
+                "Repeat it: "
+                        + ShellWords.lab("sim replay ")
+                        + ShellWords.quoted(file.toString())
+                        + chosen.words());
+        return ExitStatus.VIOLATION;
+    }
+}
