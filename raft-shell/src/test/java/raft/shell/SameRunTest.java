@@ -80,7 +80,7 @@ final class SameRunTest {
         Path file = root.resolve("searched.json");
         ScenarioFile.write(file, scenario, Showed.of(searched, options.with(null)));
 
-        Commands.Ended why = new Commands(root).run("why", file.toString());
+        Commands.Ended why = new Commands(root).run("why", file.toString(), "--trust");
         assertThat(why.out())
                 .as("seed %d: %s", seed, why.err())
                 .contains("digest %016x".formatted(searched.digest()))
