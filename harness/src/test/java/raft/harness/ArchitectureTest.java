@@ -52,11 +52,12 @@ final class ArchitectureTest {
                         + " links messages plan program sim",
                 "course | bin judge plan program sim",
                 "run | base checker checker.history checker.model faults workload cluster judge"
-                        + " plan report",
+                        + " plan report earlier",
                 "follow | checker.history cluster system host run report",
                 "subject | faults workload host netns cluster system protocol judge run follow"
                         + " compose program docker docker.engine plan sim bin",
-                "report | checker.history checker.model checker.txn checker judge faults",
+                "report | checker.history checker.model checker.txn checker judge faults earlier",
+                "earlier | judge",
                 "serve | report",
                 "nightly | report judge shards",
                 "shards | docker.engine",

@@ -25,7 +25,7 @@ public final class RoleStory {
         List<Transition> roles =
                 changes.stream()
                         .filter(one -> one.node().equals(node) && one.topic().equals("role"))
-                        .filter(one -> !one.words().startsWith(one.value() + " -> " + one.value()))
+                        .filter(one -> one.after().isEmpty() || !one.after().equals(one.before()))
                         .toList()
                         .reversed();
         for (Transition role : roles) {
@@ -46,9 +46,8 @@ public final class RoleStory {
     }
 
     private static String words(Transition role) {
-        int reason = role.words().indexOf(": ");
         return (role.value().isEmpty() ? "started again" : "became " + role.value())
                 + (role.term() > 0 ? " in term " + role.term() : "")
-                + (reason < 0 ? "" : role.words().substring(reason));
+                + (role.cause().isEmpty() ? "" : ": " + role.cause());
     }
 }

@@ -96,11 +96,7 @@ public final class SampledNode {
             savedTerm = term;
         }
         if (!now.role.equals(role) || ledTerm != (now.role.equals("leader") ? term : 0)) {
-            changed(
-                    "role",
-                    now.role,
-                    (role.isEmpty() ? "start" : role) + " -> " + now.role,
-                    millis);
+            add(Transition.ofRole(node, ++count, millis, term, role, now.role, ""));
             role = now.role;
             ledTerm = role.equals("leader") ? term : 0;
         }
@@ -174,7 +170,11 @@ public final class SampledNode {
     }
 
     private void changed(String topic, String value, String words, long millis) {
-        transitions.add(new Transition(node, ++count, millis, topic, term, value, words));
+        add(new Transition(node, ++count, millis, topic, term, value, words));
+    }
+
+    private void add(Transition change) {
+        transitions.add(change);
         while (transitions.size() > KEPT_MAX) {
             transitions.removeFirst();
         }

@@ -53,15 +53,7 @@ final class Recording implements Inspection {
 
         void see(Transition change) {
             // A node numbers its changes anew after a restart.
-            changes.add(
-                    new Transition(
-                            name,
-                            changes.size() + 1L,
-                            change.millis(),
-                            change.topic(),
-                            change.term(),
-                            change.value(),
-                            change.words()));
+            changes.add(change.withNumber(changes.size() + 1L));
             switch (change.topic()) {
                 case "commit" -> commit = Long.parseLong(change.value());
                 case "term" -> vote = "";
@@ -149,7 +141,7 @@ final class Recording implements Inspection {
                 }
             }
             for (String line : changes.newLines()) {
-                Transition change = JsonMapper.shared().readValue(line, Transition.class);
+                Transition change = TransitionFile.parse(line);
                 all.add(change);
                 unseen.add(change);
             }

@@ -330,7 +330,7 @@ public final class NodeState {
 
     private void role(String now, long millis) {
         if (!now.equals(role)) {
-            changed("role", now, (role.isEmpty() ? "start" : role) + " -> " + now, millis);
+            add(Transition.ofRole(node, ++transitionCount, millis, term, role, now, ""));
             role = now;
             if (now.equals("leader") && reports && knowsLog) {
                 rules.leads(node, term, log.firstIndex(), this::termAt);
@@ -399,7 +399,11 @@ public final class NodeState {
     }
 
     private void changed(String topic, String value, String words, long millis) {
-        var change = new Transition(node, ++transitionCount, millis, topic, term, value, words);
+        add(new Transition(node, ++transitionCount, millis, topic, term, value, words));
+    }
+
+    private void add(Transition change) {
+        String topic = change.topic();
         transitions.addLast(change);
         // Derived commits and truncations may be inexact, so the rules check only reported ones.
         if (reports || !(topic.equals("commit") || topic.equals("truncate"))) {

@@ -235,17 +235,7 @@ public final class StatusProbe implements Inspection, AutoCloseable {
         List<Transition> found = new ArrayList<>();
         for (String line : lines.lines().toList()) {
             try {
-                JsonNode json = JSON.readTree(line);
-                String topic = json.path("event").asString("");
-                found.add(
-                        new Transition(
-                                node,
-                                json.path("n").asLong(0),
-                                json.path("utc").asLong(0),
-                                topic,
-                                json.path("term").asLong(0),
-                                value(topic, json),
-                                words(topic, json)));
+                found.add(transition(node, JSON.readTree(line)));
             } catch (JacksonException e) {
                 // Skip a line that was cut off; the others are still valid.
             }
@@ -253,9 +243,26 @@ public final class StatusProbe implements Inspection, AutoCloseable {
         return found;
     }
 
+    private static Transition transition(String node, JsonNode json) {
+        String topic = json.path("event").asString("");
+        long number = json.path("n").asLong(0);
+        long millis = json.path("utc").asLong(0);
+        long term = json.path("term").asLong(0);
+        return topic.equals("role")
+                ? Transition.ofRole(
+                        node,
+                        number,
+                        millis,
+                        term,
+                        json.path("from").asString(""),
+                        json.path("to").asString(""),
+                        json.path("reason").asString(""))
+                : new Transition(
+                        node, number, millis, topic, term, value(topic, json), words(topic, json));
+    }
+
     private static String value(String topic, JsonNode json) {
         return switch (topic) {
-            case "role" -> json.path("to").asString("");
             case "vote" -> json.path("votedFor").asString("");
             case "commit" -> json.path("index").asLong(0) + "";
             case "truncate" -> json.path("from").asLong(Long.MAX_VALUE) + "";
@@ -265,12 +272,6 @@ public final class StatusProbe implements Inspection, AutoCloseable {
 
     private static String words(String topic, JsonNode json) {
         return switch (topic) {
-            case "role" ->
-                    json.path("from").asString("")
-                            + " -> "
-                            + json.path("to").asString("")
-                            + ": "
-                            + json.path("reason").asString("");
             case "term" -> "term " + json.path("term").asLong(0);
             case "vote" -> "votes for " + json.path("votedFor").asString("");
             case "commit" ->

@@ -3,6 +3,7 @@ package raft.harness.report;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.model.Isolation;
+import raft.harness.earlier.OlderResults;
 import raft.harness.files.FileFormat;
 import raft.harness.files.NewerFormatException;
 

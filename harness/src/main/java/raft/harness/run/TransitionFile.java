@@ -1,9 +1,11 @@
 package raft.harness.run;
 
 import raft.harness.cluster.Transition;
+import raft.harness.earlier.OlderTransitions;
 import raft.harness.files.FileFormat;
 
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.io.BufferedWriter;
 import java.io.Closeable;
@@ -30,10 +32,27 @@ public final class TransitionFile implements Closeable {
         List<Transition> changes = new ArrayList<>();
         if (Files.exists(file)) {
             for (String line : Files.readAllLines(file)) {
-                changes.add(JsonMapper.shared().readValue(line, Transition.class));
+                changes.add(parse(line));
             }
         }
         return changes;
+    }
+
+    /** Reads one line of the file, which may be from an earlier release. */
+    public static Transition parse(String line) {
+        ObjectNode json = JsonMapper.shared().readValue(line, ObjectNode.class);
+        OlderTransitions.upgrade(json);
+        return new Transition(
+                json.path("node").asString(""),
+                json.path("number").asLong(0),
+                json.path("millis").asLong(0),
+                json.path("topic").asString(""),
+                json.path("term").asLong(0),
+                json.path("value").asString(""),
+                json.path("words").asString(""),
+                json.path("before").asString(""),
+                json.path("after").asString(""),
+                json.path("cause").asString(""));
     }
 
     public void write(Transition change) throws IOException {

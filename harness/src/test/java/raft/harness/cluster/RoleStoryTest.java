@@ -11,8 +11,7 @@ final class RoleStoryTest {
 
     private Transition role(String node, long term, String before, String role, String why) {
         number++;
-        return new Transition(
-                node, number, number, "role", term, role, before + " -> " + role + ": " + why);
+        return Transition.ofRole(node, number, number, term, before, role, why);
     }
 
     private Transition vote(String node, long term, String candidate) {

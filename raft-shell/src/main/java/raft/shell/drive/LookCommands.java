@@ -495,14 +495,7 @@ public final class LookCommands {
                                     : "",
                             one.words());
             String fitted = TextLines.fit(line, width());
-            say(
-                    one.topic().equals("role")
-                            ? paint().role(
-                                            one.words()
-                                                    .replaceFirst(".* -> ", "")
-                                                    .replaceFirst(":.*", ""),
-                                            fitted)
-                            : fitted);
+            say(one.topic().equals("role") ? paint().role(one.after(), fitted) : fitted);
         }
     }
 }

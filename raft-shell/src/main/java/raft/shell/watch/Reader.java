@@ -222,21 +222,22 @@ final class Reader {
         if (!TOPICS.contains(change.topic())) {
             return null;
         }
-        if (!change.topic().equals("role")) {
-            // Skip "configuration: unknown": it only means that the node has stopped.
-            return change.words().endsWith("unknown")
-                    ? null
-                    : new Event(
-                            when, node + " " + change.words().replaceFirst(".* -> ", "is "), "");
+        if (change.topic().equals("config") && change.after().equals(Travel.UNKNOWN_MEMBERS)) {
+            return null; // This only means that the node has stopped.
         }
-        String[] roles = change.words().replaceFirst(":.*", "").split(" -> ", 2);
-        String role = roles[roles.length - 1];
+        if (change.topic().equals("state") && !change.after().isEmpty()) {
+            return new Event(when, node + " is " + change.after(), "");
+        }
+        if (!change.topic().equals("role")) {
+            return new Event(when, node + " " + change.words(), "");
+        }
+        String role = change.after();
         String words =
                 switch (role) {
                     case "leader" -> " became leader in term " + change.term();
                     case "candidate" -> " starts an election in term " + change.term();
                     case "pre-candidate" -> " hears no leader";
-                    case "follower" -> roles[0].equals("leader") ? " stops leading" : "";
+                    case "follower" -> change.before().equals("leader") ? " stops leading" : "";
                     default -> "";
                 };
         return words.isEmpty() ? null : new Event(when, node + words, role);

@@ -56,6 +56,9 @@ import java.util.function.BooleanSupplier;
  * current one.
  */
 public final class Travel implements Cluster, Inspection, SelfChecking {
+    /** The value of the field "members" of a node that has no configuration. */
+    public static final String UNKNOWN_MEMBERS = "unknown";
+
     /** Fields of a node that {@link Story} can explain. */
     public static final List<String> FIELDS =
             List.of(
@@ -436,7 +439,7 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
             case "snapshot" -> Long.toString(view.snapshotIndex());
             case "members" ->
                     view.voters().isEmpty()
-                            ? "unknown"
+                            ? UNKNOWN_MEMBERS
                             : String.join(",", view.voters())
                                     + (view.learners().isEmpty()
                                             ? ""
@@ -961,7 +964,10 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
                 topic,
                 topic.equals("role") ? termAt(change.node(), moment) : 0,
                 "",
-                words);
+                words,
+                from,
+                to,
+                "");
     }
 
     /** Returns the term of a node after an event; 0 if the term had never changed by then. */

@@ -59,8 +59,17 @@ final class Changes {
         switch (effect) {
             case Effect.Transition t -> {
                 term = t.term();
-                String role = SimCluster.word(t.to());
-                add("role", role, SimCluster.word(t.from()) + " -> " + role + ": " + t.reason());
+                String before = SimCluster.word(t.from());
+                String after = SimCluster.word(t.to());
+                world.changed(
+                        Transition.ofRole(
+                                node,
+                                ++number,
+                                world.utcMillis(),
+                                term,
+                                before,
+                                after,
+                                t.reason()));
             }
             case Effect.Configured(long index, Configuration members) ->
                     add("config", "", "configuration at " + index + ": " + members);

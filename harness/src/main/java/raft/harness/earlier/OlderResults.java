@@ -1,4 +1,4 @@
-package raft.harness.report;
+package raft.harness.earlier;
 
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Converts a results.json of version 0.1.0, which has its broken rules only as sentences. */
-final class OlderResults {
+public final class OlderResults {
     /** The simulator's sentence: the time, the event, the rule, and what happened. */
     private static final Pattern SIMULATED =
             Pattern.compile("([0-9]{1,9}\\.[0-9]+) s, event [0-9]+: (.+?): .*", Pattern.DOTALL);
@@ -19,7 +19,7 @@ final class OlderResults {
     private OlderResults() {}
 
     /** Adds the field {@code brokenRules} if it is missing. */
-    static void upgrade(ObjectNode results) {
+    public static void upgrade(ObjectNode results) {
         if (results.has("brokenRules")
                 || !results.path("verdict").asString("").equals(Outcome.VIOLATION.label())) {
             return;
