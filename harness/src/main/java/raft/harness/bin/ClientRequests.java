@@ -133,7 +133,7 @@ final class ClientRequests {
         }
         JsonOperations.Answer answer = JsonOperations.answer(request.invocation, reply.body());
         if (answer.ending() == Ending.UNINTELLIGIBLE) {
-            cluster.broken(reply.from() + " broke the protocol: " + answer.detail());
+            cluster.broken(reply.from(), "broke the protocol: " + answer.detail());
         }
         int code = reply.body().path("code").asInt(0);
         if (answer.ending() == Ending.UNKNOWN && code != JsonOperations.CRASH && code != 0) {

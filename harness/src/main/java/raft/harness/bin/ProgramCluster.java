@@ -161,7 +161,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
         if (answer.type().equals("init_ok")) {
             node.ready = true;
         } else {
-            broken(node + " answered init with " + answer.body() + " instead of init_ok");
+            broken(node.name(), "answered init with " + answer.body() + " instead of init_ok");
         }
     }
 
@@ -238,8 +238,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     }
 
     /** Records an error of a program. The run then ends early. */
-    final void broken(String sentence) {
-        broken(Judgment.violation(Rules.PROGRAM, sentence));
+    final void broken(String node, String problem) {
+        broken(Judgment.violation(Rules.PROGRAM, node + " " + problem).by(node));
     }
 
     final void broken(Judgment violation) {
@@ -291,10 +291,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
             case Event.InitDue(ProgramNode node, int life) -> {
                 if (node.life() == life && !node.ready && isRunning(node) && node.pauseCount == 0) {
                     broken(
-                            node
-                                    + " did not answer init within "
-                                    + Contact.INIT_MILLIS / 1000
-                                    + " s");
+                            node.name(),
+                            "did not answer init within " + Contact.INIT_MILLIS / 1000 + " s");
                 }
             }
             case Event.Change(Event.FaultChange change) -> processFaults.turn(change);
@@ -308,9 +306,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     private void limitLog(ProgramNode node) {
         if (NodeProcess.log(settings.folder(), node.name()).toFile().length() > LOG_BYTES_MAX) {
             broken(
-                    node
-                            + " prints endless text on standard error: its log file is larger than"
-                            + " 1 GB");
+                    node.name(),
+                    "prints endless text on standard error: its log file is larger than" + " 1 GB");
         }
     }
 

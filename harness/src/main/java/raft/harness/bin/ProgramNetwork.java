@@ -76,7 +76,8 @@ final class ProgramNetwork {
         } else if (services.has(message.to())) {
             serve(from, message);
         } else {
-            cluster.broken(from + " sent a message to " + message.to() + ", which does not exist");
+            cluster.broken(
+                    from.name(), "sent a message to " + message.to() + ", which does not exist");
         }
         observer.sent(from, to, message, ledBefore, cluster.nowNanos());
     }

@@ -220,8 +220,8 @@ public final class RealTimeCluster extends ProgramCluster {
                 life.unansweredCount = 0;
                 if (isFlooding(life)) {
                     broken(
-                            node
-                                    + " floods the network: it sent more than "
+                            node.name(),
+                            "floods the network: it sent more than "
                                     + FLOOD_PER_SECOND
                                     + " messages in a second, but received only "
                                     + life.linesThisSecond);
@@ -235,7 +235,7 @@ public final class RealTimeCluster extends ProgramCluster {
                     }
                 }
             }
-            case Incoming.Garbage(Life _, String problem) -> broken(node + " " + problem);
+            case Incoming.Garbage(Life _, String problem) -> broken(node.name(), problem);
             case Incoming.Ended(Life life) -> {
                 // If a fault is stopping this node, isRunning() cleans up instead.
                 if (current && node.mayEnd) {
@@ -246,9 +246,8 @@ public final class RealTimeCluster extends ProgramCluster {
                 } else if (current && node.killCount == 0) {
                     lives.set(node.number(), null);
                     broken(
-                            node
-                                    + " "
-                                    + life.process.epitaph()
+                            node.name(),
+                            life.process.epitaph()
                                     + " (see nodes/"
                                     + node
                                     + "/node.log in the run's folder)");
@@ -280,7 +279,7 @@ public final class RealTimeCluster extends ProgramCluster {
         try {
             process = new NodeProcess(machines.program(node), node.name(), settings.folder());
         } catch (IOException e) {
-            broken(node + " could not be started: " + e.getMessage());
+            broken(node.name(), "could not be started: " + e.getMessage());
             return;
         }
         Life life = new Life(node, process);
@@ -355,8 +354,8 @@ public final class RealTimeCluster extends ProgramCluster {
             }
             if (life.toWrite.size() > UNREAD_MAX && node.pauseCount == 0) {
                 broken(
-                        node
-                                + " does not read its messages: more than "
+                        node.name(),
+                        "does not read its messages: more than "
                                 + UNREAD_MAX
                                 + " are waiting, the last from "
                                 + message.from());

@@ -172,10 +172,10 @@ public class StepCluster extends ProgramCluster implements Steppable {
             observer.reach(Hard.KILLED_WHILE_SAVING);
             kill(node);
         } else if (!answer.problem().isEmpty()) {
-            broken(node + " " + answer.problem());
+            broken(node.name(), answer.problem());
             kill(node);
         } else if (!node.ready) {
-            broken(node + " did not answer init with init_ok");
+            broken(node.name(), "did not answer init with init_ok");
         }
     }
 

@@ -10,16 +10,50 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Converts a results.json of version 0.1.0, which has its broken rules only as sentences. */
+/** Converts an older results.json, which has some facts only in its sentences. */
 public final class OlderResults {
     /** The simulator's sentence: the time, the event, the rule, and what happened. */
     private static final Pattern SIMULATED =
             Pattern.compile("([0-9]{1,9}\\.[0-9]+) s, event [0-9]+: (.+?): .*", Pattern.DOTALL);
 
+    /** A line of a counterexample, which begins with the index of its event. */
+    private static final Pattern EVENT = Pattern.compile("\\s*(\\d{1,18})\\s.*");
+
     private OlderResults() {}
 
-    /** Adds the field {@code brokenRules} if it is missing. */
+    /** Adds the fields that are missing. */
     public static void upgrade(ObjectNode results) {
+        addBrokenRules(results);
+        for (JsonNode broken : results.path("brokenRules")) {
+            if (broken instanceof ObjectNode rule && !rule.has("finding")) {
+                rule.put("finding", finding(rule));
+            }
+        }
+        if (results.has("counterexample") && !results.has("counterexampleEvents")) {
+            addEvents(results);
+        }
+    }
+
+    /** Returns the words after the name of the rule. */
+    private static String finding(JsonNode broken) {
+        String heading = broken.path("rule").asString("") + ": ";
+        String words = broken.path("words").asString("");
+        int at = words.indexOf(heading);
+        return at < 0 ? words : words.substring(at + heading.length());
+    }
+
+    private static void addEvents(ObjectNode results) {
+        ArrayNode events = results.putArray("counterexampleEvents");
+        for (JsonNode line : results.path("counterexample")) {
+            Matcher event = EVENT.matcher(line.asString(""));
+            if (event.matches()) {
+                events.add(Long.parseLong(event.group(1)));
+            }
+        }
+    }
+
+    /** Version 0.1.0 has its broken rules only among the reasons. */
+    private static void addBrokenRules(ObjectNode results) {
         if (results.has("brokenRules")
                 || !results.path("verdict").asString("").equals(Outcome.VIOLATION.label())) {
             return;

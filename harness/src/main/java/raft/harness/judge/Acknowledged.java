@@ -73,8 +73,7 @@ public final class Acknowledged {
     }
 
     private static Judgment contradiction(String words) {
-        return Judgment.violation(
-                Rules.ACKNOWLEDGED_WRITES, Rules.ACKNOWLEDGED_WRITES + ": " + words);
+        return Judgment.violation(Rules.ACKNOWLEDGED_WRITES, words).named();
     }
 
     private static String words(HistoryEvent event) {

@@ -43,16 +43,17 @@ public final class Availability {
             return Judgment.VALID;
         }
         return Judgment.violation(
-                Rules.AVAILABILITY,
-                "availability: The cluster served "
-                        + served
-                        + " of "
-                        + asked
-                        + " requests, but --availability asks for "
-                        + BigDecimal.valueOf(share)
-                                .movePointRight(2)
-                                .stripTrailingZeros()
-                                .toPlainString()
-                        + " %");
+                        Rules.AVAILABILITY,
+                        "The cluster served "
+                                + served
+                                + " of "
+                                + asked
+                                + " requests, but --availability asks for "
+                                + BigDecimal.valueOf(share)
+                                        .movePointRight(2)
+                                        .stripTrailingZeros()
+                                        .toPlainString()
+                                + " %")
+                .named();
     }
 }

@@ -16,13 +16,25 @@ import java.util.List;
  * @param words what happened, as text for the user; "" if valid
  * @param millis when it happened, on the clock of {@link Transition#millis}; -1 if unknown
  * @param checked the checker's own verdict, if the checker is the judge
+ * @param finding the words without their heading, which names the rule and perhaps the time
+ * @param node the node that broke the rule; "" if the judge does not say
  */
 public record Judgment(
-        Outcome outcome, Rule rule, String words, long millis, @Nullable Verdict checked) {
+        Outcome outcome,
+        Rule rule,
+        String words,
+        long millis,
+        @Nullable Verdict checked,
+        String finding,
+        String node) {
     public static final Judgment VALID = new Judgment(Outcome.VALID, Rules.NONE, "");
 
     public Judgment(Outcome outcome, Rule rule, String words) {
-        this(outcome, rule, words, -1, null);
+        this(outcome, rule, words, null);
+    }
+
+    private Judgment(Outcome outcome, Rule rule, String words, @Nullable Verdict checked) {
+        this(outcome, rule, words, -1, checked, words, "");
     }
 
     public static Judgment violation(Rule rule, String words) {
@@ -31,12 +43,29 @@ public record Judgment(
 
     /** Returns a copy of this judgment with {@link #millis} set. */
     public Judgment at(long newMillis) {
-        return new Judgment(outcome, rule, words, newMillis, checked);
+        return new Judgment(outcome, rule, words, newMillis, checked, finding, node);
+    }
+
+    /** Returns a copy of this judgment with {@link #node} set. */
+    public Judgment by(String culprit) {
+        return new Judgment(outcome, rule, words, millis, checked, finding, culprit);
+    }
+
+    /** Returns a copy of this judgment whose words begin with the name of the rule. */
+    public Judgment named() {
+        return headed(rule.name());
+    }
+
+    /** Returns a copy of this judgment whose words begin with a heading and a colon. */
+    public Judgment headed(String heading) {
+        return new Judgment(outcome, rule, heading + ": " + words, millis, checked, finding, node);
     }
 
     /** Returns this judgment, but with a violation turned into an error of the lab. */
     Judgment excused() {
-        return isViolation() ? new Judgment(Outcome.ERROR, rule, words, millis, checked) : this;
+        return isViolation()
+                ? new Judgment(Outcome.ERROR, rule, words, millis, checked, finding, node)
+                : this;
     }
 
     /** Reports that the harness or its environment failed. */
@@ -47,7 +76,7 @@ public record Judgment(
     /** Translates the checker's verdict on the history. */
     public static Judgment of(Verdict verdict) {
         return switch (verdict) {
-            case Verdict.Valid _ -> new Judgment(Outcome.VALID, Rules.NONE, "", -1, verdict);
+            case Verdict.Valid _ -> new Judgment(Outcome.VALID, Rules.NONE, "", verdict);
             case Verdict.Violation violation ->
                     new Judgment(
                             Outcome.VIOLATION,
@@ -55,11 +84,9 @@ public record Judgment(
                                     ? Rules.LINEARIZABILITY
                                     : Rules.ISOLATION,
                             violation.explanation().summary(),
-                            -1,
                             verdict);
             case Verdict.Unknown unknown ->
-                    new Judgment(
-                            Outcome.UNKNOWN, Rules.LINEARIZABILITY, unknown.reason(), -1, verdict);
+                    new Judgment(Outcome.UNKNOWN, Rules.LINEARIZABILITY, unknown.reason(), verdict);
         };
     }
 

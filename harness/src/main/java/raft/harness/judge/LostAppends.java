@@ -114,13 +114,10 @@ final class LostAppends {
         }
         return Judgment.violation(
                         Rules.DURABLE_WRITES,
-                        "%s: The store lost %d of %d acknowledged appends. %s"
-                                .formatted(
-                                        Rules.DURABLE_WRITES,
-                                        lostCount,
-                                        acknowledged.size(),
-                                        first))
-                .at(millis);
+                        "The store lost %d of %d acknowledged appends. %s"
+                                .formatted(lostCount, acknowledged.size(), first))
+                .at(millis)
+                .named();
     }
 
     private static String words(Acknowledged lost, FinalList list) {

@@ -104,8 +104,13 @@ public final class RaftRules {
 
     /** Records a broken rule. */
     public void broken(Rule rule, String words) {
+        broken(rule, "", words);
+    }
+
+    /** Records a rule that a certain node broke. */
+    public void broken(Rule rule, String node, String words) {
         if (broken.size() < BROKEN_MAX) {
-            broken.add(judge.apply(rule, words));
+            broken.add(judge.apply(rule, words).by(node));
         }
     }
 
@@ -190,6 +195,7 @@ public final class RaftRules {
                 if (from <= node.commitIndex) {
                     broken(
                             Rules.COMMITTED_STAY,
+                            name,
                             name
                                     + " removed its log from index "
                                     + from
@@ -209,6 +215,7 @@ public final class RaftRules {
         if (term < node.term) {
             broken(
                     Rules.TERMS,
+                    name,
                     name
                             + " went back from term "
                             + node.term
@@ -237,6 +244,7 @@ public final class RaftRules {
         if (other != null && !other.candidate.equals(candidate)) {
             broken(
                     Rules.ONE_VOTE,
+                    name,
                     name
                             + " voted for "
                             + other.candidate
@@ -265,6 +273,7 @@ public final class RaftRules {
         if (first != null && first.term != term) {
             broken(
                     Rules.STATE_MACHINE_SAFETY,
+                    node,
                     node
                             + " committed an entry of term "
                             + term
@@ -297,6 +306,7 @@ public final class RaftRules {
                     && termAt.applyAsLong(entry.getKey()) != entry.getValue().term) {
                 broken(
                         Rules.LEADER_COMPLETENESS,
+                        node,
                         node
                                 + " leads term "
                                 + term

@@ -572,18 +572,19 @@ public final class RunRecord {
                             + "; choose another --workload");
         }
         return Judgment.violation(
-                Rules.LIVENESS,
-                "liveness: The cluster is stuck. In "
-                        + stuckNanos / 1_000_000_000
-                        + (stuckWithout.isEmpty()
-                                ? " s without faults"
-                                : " s in which only "
-                                        + String.join(" and ", stuckWithout)
-                                        + (stuckWithout.size() == 1 ? " was" : " were")
-                                        + " cut off")
-                        + ", it "
-                        + progress()
-                        + (standstill.isEmpty() ? "" : ". " + standstill));
+                        Rules.LIVENESS,
+                        "The cluster is stuck. In "
+                                + stuckNanos / 1_000_000_000
+                                + (stuckWithout.isEmpty()
+                                        ? " s without faults"
+                                        : " s in which only "
+                                                + String.join(" and ", stuckWithout)
+                                                + (stuckWithout.size() == 1 ? " was" : " were")
+                                                + " cut off")
+                                + ", it "
+                                + progress()
+                                + (standstill.isEmpty() ? "" : ". " + standstill))
+                .named();
     }
 
     /** Says how far a stuck cluster came. */

@@ -375,6 +375,7 @@ public final class NodeState {
             if (reports && added.term() > 0 && added.term() < termBefore) {
                 rules.broken(
                         Rules.LOG_MATCHING,
+                        node,
                         node
                                 + " has an entry of term "
                                 + added.term()

@@ -453,6 +453,6 @@ final class RaftMessages {
     }
 
     private static Judgment violation(Rule rule, String words) {
-        return Judgment.violation(rule, rule + ": " + words);
+        return Judgment.violation(rule, words).named();
     }
 }

@@ -345,7 +345,7 @@ public final class StepRules {
     public void restarted(ObservedNode node, Kept kept) {
         String lost = node.state.knowsLog() ? lost(node.state, kept) : "";
         if (!lost.isEmpty()) {
-            rules.broken(Rules.PERSISTENT_STATE, node + " " + lost);
+            rules.broken(Rules.PERSISTENT_STATE, node.name, node + " " + lost);
         }
     }
 

@@ -19,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,8 +42,6 @@ public record Counterexample(
         String node,
         Results.@Nullable AnomalyResult anomaly,
         List<RawAnswers.Answer> answers) {
-    private static final Pattern NUMBER = Pattern.compile("^\\s*(\\d{1,18})\\s.*");
-
     /** A workload may write the same value many times. */
     private static final int SOURCES_MAX = 20;
 
@@ -60,11 +56,8 @@ public record Counterexample(
             return null;
         }
         BitSet numbers = new BitSet();
-        for (JsonNode line : run.results().path("counterexample")) {
-            Matcher matcher = NUMBER.matcher(line.asString(""));
-            if (matcher.matches()) {
-                add(numbers, history, Long.parseLong(matcher.group(1)));
-            }
+        for (JsonNode index : run.results().path("counterexampleEvents")) {
+            add(numbers, history, index.asLong(-1));
         }
         JsonNode wrong = run.results().path("wrongAnswer");
         int position = wrong.isNumber() ? history.positionOf(wrong.asLong()) : -1;

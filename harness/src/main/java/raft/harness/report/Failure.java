@@ -68,19 +68,15 @@ public record Failure(Rule rule, String words, String node, long fromNanos, long
                             Rules.NONE, why.summary(), why.node(), why.fromNanos(), why.toNanos()));
         }
         for (JsonNode broken : run.results().path("brokenRules")) {
-            String name = broken.path("rule").asString("");
-            Rule rule = Rules.named(name);
-            String words = broken.path("words").asString("");
+            Rule rule = Rules.named(broken.path("rule").asString(""));
+            String finding = broken.path("finding").asString("");
             long millis = broken.path("millis").asLong(-1);
             long nanos = millis < 0 ? endNanos : millis * 1_000_000;
-            // The simulator's text starts with the time and the rule's name. Remove both.
-            int sentence = words.indexOf(name + ": ");
             found.add(
                     new Failure(
                             rule,
-                            (sentence < 0 ? words : words.substring(sentence + name.length() + 2))
-                                    + requirement(rule),
-                            firstNamed(history.header().nodes(), words),
+                            finding + requirement(rule),
+                            firstNamed(history.header().nodes(), finding),
                             rule.equals(Rules.AVAILABILITY) ? 0 : nanos,
                             nanos));
         }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Verdict;
+import raft.checker.history.HistoryEvent;
 import raft.checker.model.Isolation;
 import raft.checker.txn.Anomaly;
 import raft.harness.judge.Outcome;
@@ -26,6 +27,7 @@ import java.util.Map;
  * @param explanation which operations contradict each other; null unless there is a violation
  * @param counterexample the smallest impossible part of the history that was found, as history
  *     lines; null unless there is a violation
+ * @param counterexampleEvents the indexes of the events in {@code counterexample}
  * @param wrongAnswer index of the event with the answer that {@code explanation} calls wrong
  * @param isolation the level that transactions were checked for; null for other operations
  * @param anomaly what transactions did wrong, or null
@@ -57,6 +59,7 @@ public record Results(
         @Nullable String system,
         @Nullable String explanation,
         @Nullable List<String> counterexample,
+        @Nullable List<Long> counterexampleEvents,
         @Nullable Long wrongAnswer,
         @Nullable String isolation,
         @Nullable AnomalyResult anomaly,
@@ -78,6 +81,11 @@ public record Results(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> stuckNodes,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> selfTest) {
 
+    /** Returns the indexes of an explanation's events, or null if there is no explanation. */
+    public static @Nullable List<Long> eventsOf(Verdict.@Nullable Explanation why) {
+        return why == null ? null : why.events().stream().map(HistoryEvent::index).toList();
+    }
+
     /** Returns the index of an explanation's wrong answer, or null if it is unknown. */
     public static @Nullable Long wrongAnswer(Verdict.@Nullable Explanation why) {
         return why == null || why.wrongAnswer() == null ? null : why.wrongAnswer().index();
@@ -98,8 +106,9 @@ public record Results(
      *
      * @param millis when it happened; -1 if unknown
      * @param words what happened, with the names of the nodes
+     * @param finding the words without their heading, which names the rule and perhaps the time
      */
-    public record BrokenRule(String rule, long millis, String words) {}
+    public record BrokenRule(String rule, long millis, String words, String finding) {}
 
     /**
      * What transactions did wrong.

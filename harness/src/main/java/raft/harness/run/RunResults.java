@@ -62,7 +62,8 @@ final class RunResults {
                                         one.millis() < 0
                                                 ? -1
                                                 : one.millis() - evidence.startMillis(),
-                                        one.words()))
+                                        one.words(),
+                                        one.finding()))
                 .distinct()
                 .toList();
     }
@@ -95,6 +96,7 @@ final class RunResults {
                 explanation == null
                         ? null
                         : explanation.events().stream().map(EventLine::of).toList(),
+                Results.eventsOf(explanation),
                 Results.wrongAnswer(explanation),
                 Results.isolation(run.model),
                 Results.AnomalyResult.of(explanation),

@@ -196,6 +196,7 @@ final class ImportCommand implements Callable<Integer> {
                 null,
                 why == null ? null : why.summary(),
                 why == null ? null : why.events().stream().map(EventLine::of).toList(),
+                Results.eventsOf(why),
                 Results.wrongAnswer(why),
                 Results.isolation(checked.model()),
                 Results.AnomalyResult.of(why),

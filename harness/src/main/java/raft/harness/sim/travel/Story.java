@@ -125,7 +125,7 @@ public final class Story {
             if (broken.rule().equals(Rules.UP_TO_DATE)
                     && (node.equals(event.node()) || node.equals(event.from()))) {
                 changeBefore(last, node, "last").ifPresent(lines::add);
-            } else if (last.restarts(node) && broken.words().startsWith(node + " ")) {
+            } else if (last.restarts(node) && broken.node().equals(node)) {
                 changeBefore(last, node, "state").ifPresent(lines::add);
                 Stream.of("term", "votedFor", "last")
                         .filter(field -> change(last, node, field).isPresent())

@@ -82,14 +82,12 @@ final class Watch {
         this.rules =
                 new RaftRules(
                         (rule, what) ->
-                                Judgment.violation(
-                                                rule,
+                                Judgment.violation(rule, what)
+                                        .named()
+                                        .headed(
                                                 String.format(
-                                                        "%.6f s, event %d: %s: %s",
-                                                        world.nowNanos() / 1e9,
-                                                        world.eventCount(),
-                                                        rule,
-                                                        what))
+                                                        "%.6f s, event %d",
+                                                        world.nowNanos() / 1e9, world.eventCount()))
                                         .at(world.utcMillis()));
         committedMembers.put(0L, world.founders());
         int machineCount = world.options.nodeCount() + world.options.upkeep().spareCount() + 1;
