@@ -1,51 +1,67 @@
 package raft.harness.faults;
 
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * What an active fault does to single nodes and links.
  *
- * @param action the {@link FaultAction} in words, as the history records it
+ * @param action the {@link FaultAction} in words
+ * @param links the links that the fault affects
+ * @param nodes the nodes that the fault kills, stops or pauses
  */
-public record FaultEffect(String action) {
-    private static final Pattern LINK = Pattern.compile("([^\\s,\\[]+)->([^\\s,\\]]+)");
-    private static final Pattern NODES = Pattern.compile("\\[([^\\]>]*)\\]");
+public record FaultEffect(String action, Sort sort, List<Link> links, List<String> nodes) {
+    /** The effects that explain why a node hears nothing. All other effects are OTHER. */
+    public enum Sort {
+        CUT,
+        KILL,
+        STOP,
+        PAUSE,
+        OTHER
+    }
+
+    /** Returns the effect of an action. {@link RecordedAction} finds it in a history. */
+    public static FaultEffect of(FaultAction action) {
+        String words = action.toString();
+        return switch (action) {
+            case FaultAction.Cut cut -> onLinks(words, Sort.CUT, cut.links());
+            case FaultAction.Flap flap -> onLinks(words, Sort.OTHER, flap.links());
+            case FaultAction.Packets packets -> onLinks(words, Sort.OTHER, packets.links());
+            case FaultAction.Kill kill -> onNodes(words, Sort.KILL, kill.nodes());
+            case FaultAction.Stop stop -> onNodes(words, Sort.STOP, stop.nodes());
+            case FaultAction.Pause pause -> onNodes(words, Sort.PAUSE, pause.nodes());
+            default -> onNodes(words, Sort.OTHER, List.of());
+        };
+    }
+
+    static FaultEffect onLinks(String action, Sort sort, List<Link> links) {
+        return new FaultEffect(action, sort, links, List.of());
+    }
+
+    static FaultEffect onNodes(String action, Sort sort, List<String> nodes) {
+        return new FaultEffect(action, sort, List.of(), nodes);
+    }
 
     /** Whether the fault drops all messages from one node to another. */
     public boolean cuts(String from, String to) {
-        return action.startsWith("cut [") && names(from, to);
+        return sort == Sort.CUT && links.contains(new Link(from, to));
     }
 
     /**
      * Whether the fault affects a link in another way than {@link #cuts}, for example with delays.
      */
     public boolean disturbs(String from, String to) {
-        return !action.startsWith("cut [") && names(from, to);
-    }
-
-    private boolean names(String from, String to) {
-        Matcher links = LINK.matcher(action);
-        while (links.find()) {
-            if (links.group(1).equals(from) && links.group(2).equals(to)) {
-                return true;
-            }
-        }
-        return false;
+        return sort != Sort.CUT && links.contains(new Link(from, to));
     }
 
     /**
      * Returns "killed", "stopped" or "paused" if the action does that to the node, otherwise "".
      */
     public String holds(String node) {
-        Matcher nodes = NODES.matcher(action);
-        boolean named = nodes.find() && List.of(nodes.group(1).split(", ")).contains(node);
-        return switch (named ? action.substring(0, action.indexOf(' ')) : "") {
-            case "kill" -> "killed";
-            case "stop" -> "stopped";
-            case "pause" -> "paused";
-            default -> "";
+        return switch (nodes.contains(node) ? sort : Sort.OTHER) {
+            case KILL -> "killed";
+            case STOP -> "stopped";
+            case PAUSE -> "paused";
+            case CUT, OTHER -> "";
         };
     }
 }

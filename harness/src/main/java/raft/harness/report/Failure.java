@@ -212,7 +212,7 @@ public record Failure(Rule rule, String words, String node, long fromNanos, long
                 + " "
                 + period
                 + ": "
-                + FaultWords.action(fault.action())
+                + FaultWords.action(fault.effect())
                 + "."
                 + (withoutLeader ? " No leader was known, so the fault hit a random node." : "")
                 + (healing && !(fault.healed() && fault.isHealedAt(toNanos + 1))

@@ -4,7 +4,9 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
+import raft.harness.faults.FaultEffect;
 import raft.harness.faults.FaultOutcome;
+import raft.harness.faults.RecordedAction;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,6 +42,11 @@ public record FaultSpan(
     public FaultSpan {
         evidence = List.copyOf(evidence);
         healEvidence = List.copyOf(healEvidence);
+    }
+
+    /** Returns what the fault does to nodes and links. */
+    FaultEffect effect() {
+        return RecordedAction.effect(action);
     }
 
     /** Returns whether the fault was proven to be active. */

@@ -107,9 +107,7 @@ final class Situation {
     private String held(FaultSpan fault, Leadership own) {
         boolean during =
                 fault.askedNanos() <= nanos && !fault.isHealedAt(own.began().micros() * 1000);
-        return during && !fault.status().equals("skipped")
-                ? new FaultEffect(fault.action()).holds(node)
-                : "";
+        return during && !fault.status().equals("skipped") ? fault.effect().holds(node) : "";
     }
 
     /** Returns the first leadership of a later term, or null. Without terms, none is known. */
@@ -210,7 +208,7 @@ final class Situation {
 
     /** Returns whether a fault kept the news of a successor's election from the node. */
     private boolean hides(FaultSpan fault, Leadership successor) {
-        FaultEffect effect = new FaultEffect(fault.action());
+        FaultEffect effect = fault.effect();
         return !fault.isHealedAt(nanos)
                 && (effect.cuts(successor.node(), node) || effect.holds(node).equals("paused"));
     }
@@ -224,7 +222,7 @@ final class Situation {
             if (!fault.tookEffect(nanos) || !wanted.test(fault)) {
                 continue;
             }
-            FaultEffect effect = new FaultEffect(fault.action());
+            FaultEffect effect = fault.effect();
             List<String> unheard = others(other -> effect.cuts(other, node));
             List<String> unreached = others(other -> effect.cuts(node, other));
             String lasted = " for " + duration(fault.activeUntil(nanos) - fault.askedNanos());

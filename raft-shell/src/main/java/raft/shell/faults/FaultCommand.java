@@ -1,6 +1,8 @@
 package raft.shell.faults;
 
+import raft.harness.faults.EvidenceLines;
 import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultEffect;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
@@ -36,7 +38,7 @@ public abstract class FaultCommand extends Verb {
                     "fault "
                             + fault.fault().id()
                             + ": "
-                            + FaultWords.action(action)
+                            + FaultWords.action(FaultEffect.of(action))
                             + doubt(fault.outcome()));
             evidence(fault.outcome());
         }
@@ -85,7 +87,7 @@ public abstract class FaultCommand extends Verb {
 
     protected final void evidence(FaultOutcome outcome) {
         Paint paint = paint();
-        for (String line : FaultWords.brief(outcome.evidence())) {
+        for (String line : EvidenceLines.brief(outcome.evidence())) {
             say(TextLines.wrap("  ", line, width()).stream().map(paint::dim).toList());
         }
     }

@@ -6,6 +6,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.Value;
+import raft.harness.faults.RecordedAction;
 import raft.harness.follow.GrowingFile;
 import raft.shell.watch.Snapshot.Fault;
 
@@ -71,7 +72,7 @@ final class HistoryTail {
                     event.value() instanceof Value.Seq(List<Value> words) && !words.isEmpty()
                             ? text(words.getFirst())
                             : "";
-            faults.put(name, new Fault(name, action));
+            faults.put(name, new Fault(name, RecordedAction.effect(action)));
         } else if (inject ? event.type() == Type.FAIL : event.type() == Type.OK) {
             faults.remove(name);
         }

@@ -7,6 +7,7 @@ import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultEffect;
 import raft.harness.follow.FollowedCluster;
 import raft.harness.follow.Playhead;
 import raft.harness.sim.Steppable;
@@ -185,7 +186,7 @@ final class Reader {
 
     private List<Fault> ownFaults() {
         return up.faults().stream()
-                .map(fault -> new Fault(fault.words(), fault.fault().action().toString()))
+                .map(fault -> new Fault(fault.words(), FaultEffect.of(fault.fault().action())))
                 .toList();
     }
 

@@ -119,7 +119,7 @@ final class Screen {
         }
         int shown = faults.size() > FAULT_LINES_MAX ? FAULT_LINES_MAX - 1 : faults.size();
         for (Fault fault : faults.subList(0, shown)) {
-            String what = FaultWords.action(fault.action());
+            String what = FaultWords.action(fault.effect());
             canvas.put(
                     row++,
                     left + 11,

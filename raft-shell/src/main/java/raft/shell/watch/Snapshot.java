@@ -72,16 +72,11 @@ record Snapshot(
      * An active fault.
      *
      * @param name the shell command that injected the fault, or the kind of fault
-     * @param action its {@link raft.harness.faults.FaultAction} as text, as in a history
      */
-    record Fault(String name, String action) {
-        private FaultEffect effect() {
-            return new FaultEffect(action);
-        }
-
+    record Fault(String name, FaultEffect effect) {
         /** Returns what the fault does to a node's process. */
         State state(String node) {
-            return switch (effect().holds(node)) {
+            return switch (effect.holds(node)) {
                 case "" -> State.UP;
                 case "paused" -> State.PAUSED;
                 default -> State.DEAD;

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.cluster.LogLine;
 import raft.harness.cluster.LogWindow;
+import raft.harness.faults.RecordedAction;
 import raft.shell.GoldenFile;
 import raft.shell.view.Paint;
 import raft.shell.watch.Snapshot.Event;
@@ -63,17 +64,21 @@ final class ScreenTest {
                         new Message("n3", "n5", "Heartbeat t2 commit=16", 0.75)),
                 new Traffic(181.2, 12.4, 0, 8_700_000),
                 List.of(
-                        new Fault(
+                        fault(
                                 "partition n1,n2 n3,n4,n5",
                                 "cut [n1->n3, n1->n4, n1->n5, n2->n3, n2->n4, n2->n5, n3->n1,"
                                         + " n3->n2, n4->n1, n4->n2, n5->n1, n5->n2]"),
-                        new Fault("kill n4", "kill [n4]"),
-                        new Fault("pause n5", "pause [n5]")),
+                        fault("kill n4", "kill [n4]"),
+                        fault("pause n5", "pause [n5]")),
                 List.of(
                         new Event("0.612 s", "n1 became leader in term 1", "leader"),
                         new Event("1.804 s", "n3 starts an election in term 2", "candidate"),
                         new Event("1.811 s", "n3 became leader in term 2", "leader")),
                 "");
+    }
+
+    private static Fault fault(String name, String action) {
+        return new Fault(name, RecordedAction.effect(action));
     }
 
     private static Snapshot longNames() {
@@ -95,7 +100,7 @@ final class ScreenTest {
                         .toList(),
                 List.of(),
                 null,
-                List.of(new Fault("packets loss 10%", "lose 10 % of packets on [a->b]")),
+                List.of(fault("packets loss 10%", "lose 10 % of packets on [a->b]")),
                 List.of(),
                 "");
     }
@@ -116,7 +121,7 @@ final class ScreenTest {
                         .toList(),
                 small.traffic(),
                 IntStream.rangeClosed(1, 6)
-                        .mapToObj(i -> new Fault("kill n" + i, "kill [n" + i + "]"))
+                        .mapToObj(i -> fault("kill n" + i, "kill [n" + i + "]"))
                         .toList(),
                 small.events(),
                 "election safety (§5.2): n1 and n2 are both leader of term 3, which must never"

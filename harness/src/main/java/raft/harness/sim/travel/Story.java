@@ -346,7 +346,7 @@ public final class Story {
             }
         }
         for (ActiveFault fault : active.reversed()) {
-            FaultEffect effect = new FaultEffect(fault.action().toString());
+            FaultEffect effect = FaultEffect.of(fault.action());
             if (effect.cuts(from, to)) {
                 return fault.kind() + " dropped " + from + "'s messages";
             }
