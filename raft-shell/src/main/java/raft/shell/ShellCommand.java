@@ -77,9 +77,9 @@ final class ShellCommand extends Verb {
             session.setStore(store);
         }
         session.setAnnounce(
-                line -> {
-                    if (Session.isProblem(line)) {
-                        err().println(line);
+                news -> {
+                    if (news.isProblem()) {
+                        err().println(news.words());
                         err().flush();
                     }
                 });

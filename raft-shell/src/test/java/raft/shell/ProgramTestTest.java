@@ -332,7 +332,7 @@ final class ProgramTestTest {
     void shellExplainsAForgottenTermAndShowsStderrUpToTheCurrentEvent() throws IOException {
         Path program = Files.writeString(folder.resolve("forgets.sh"), FORGETS);
         List<String> announced = new CopyOnWriteArrayList<>();
-        try (Session session = new Session(folder, announced::add)) {
+        try (Session session = new Session(folder, news -> announced.add(news.words()))) {
             PrintWriter writer = new PrintWriter(out, true);
             Engine shell = Verbs.engine(session, writer, writer);
             shell.line("up --nodes 1 --bin 'sh " + program + "'; kill n1");

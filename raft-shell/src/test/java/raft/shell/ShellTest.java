@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.cluster.NodeStatus;
+import raft.shell.live.News;
 import raft.shell.live.Session;
 import raft.shell.repl.Engine;
 import raft.shell.repl.Repl;
@@ -189,7 +190,7 @@ final class ShellTest {
     @Test
     void twoLeadersAreAnnouncedAndLongTimeoutsLeaveTimeToLook() {
         List<String> told = new CopyOnWriteArrayList<>();
-        session.setAnnounce(told::add);
+        session.setAnnounce(news -> told.add(news.words()));
         assertThat(
                         script(
                                 "up sim --seed 11 --election-timeout 3s",
@@ -207,14 +208,15 @@ final class ShellTest {
 
     @Test
     void aSessionThatCannotBeSavedIsAProblemThatScriptsPrint() throws IOException {
-        List<String> told = new CopyOnWriteArrayList<>();
+        List<News> told = new CopyOnWriteArrayList<>();
         session.setAnnounce(told::add);
         assertThat(script("up sim --seed 11", "put x 1")).isZero();
         Files.createDirectories(
                 session.cluster().folder().resolve(Session.JOURNEY).resolve("in-the-way"));
         assertThat(script("down")).isZero();
         assertThat(told)
-                .filteredOn(Session::isProblem)
+                .filteredOn(News::isProblem)
+                .extracting(News::words)
                 .singleElement()
                 .asString()
                 .contains("cannot be saved for replay");

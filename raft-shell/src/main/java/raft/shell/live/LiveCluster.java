@@ -73,7 +73,7 @@ public final class LiveCluster implements AutoCloseable {
     private final Cluster cluster;
     private final @Nullable Travel travel;
     private final Path folder;
-    private final Consumer<String> announce;
+    private final Consumer<News> announce;
     private final Recorder recorder;
     private final long typedFrom;
     private final LinkedBlockingQueue<Runnable> todo = new LinkedBlockingQueue<>();
@@ -132,7 +132,7 @@ public final class LiveCluster implements AutoCloseable {
             Maker maker,
             Path folder,
             HistoryHeader header,
-            Consumer<String> announce,
+            Consumer<News> announce,
             double speed,
             boolean loaded) {
         this.typedFrom = loaded ? BESIDE_LOADED : 0;
@@ -143,7 +143,7 @@ public final class LiveCluster implements AutoCloseable {
                 new Recorder(
                         folder.resolve("history.jsonl"),
                         header,
-                        problem -> announce.accept(Session.WARNING + problem));
+                        problem -> announce.accept(News.warning(problem)));
         freeAllTyped();
         this.cluster = maker.make(new Ear());
         this.travel = cluster instanceof Travel traveller ? traveller : null;
@@ -455,7 +455,7 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     private static BrokenRuleException broken(SelfChecking checked) {
-        return new BrokenRuleException(Session.BROKEN + checked.brokenRules().getFirst().words());
+        return new BrokenRuleException(News.broken(checked.brokenRules().getFirst()).words());
     }
 
     /** Lets the cluster's time pass. */
@@ -534,7 +534,7 @@ public final class LiveCluster implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            announce.accept(Session.WARNING + "the shell can no longer control the cluster: " + e);
+            announce.accept(News.warning("the shell can no longer control the cluster: " + e));
         } finally {
             ended = true;
             recorder.close();
@@ -760,8 +760,8 @@ public final class LiveCluster implements AutoCloseable {
                 && cluster instanceof SelfChecking checked
                 && !checked.brokenRules().isEmpty()) {
             brokenAnnounced = true;
-            announce.accept(Session.BROKEN + checked.brokenRules().getFirst().words());
-            announce.accept("the simulation has stopped; 'why' explains it");
+            announce.accept(News.broken(checked.brokenRules().getFirst()));
+            announce.accept(News.plain("the simulation has stopped; 'why' explains it"));
         }
     }
 
@@ -896,17 +896,22 @@ public final class LiveCluster implements AutoCloseable {
                 if (moment.restarts(change.node())) {
                     // A restart resets the node's role. Do not announce that as stepping down.
                     if (change.field().equals("state")) {
-                        announce.accept(change.node() + " restarted");
+                        announce.accept(News.plain(change.node() + " restarted"));
                     }
                 } else if (change.field().equals("role")
                         && !change.after().equals("none")
                         && !change.before().equals("none")) {
                     long term = traveller.world().view(change.node()).term();
-                    Observer.role(change.node(), change.before(), change.after(), term)
-                            .forEach(announce);
+                    announce.accept(
+                            Observer.role(change.node(), change.before(), change.after(), term));
                     observer.rivals(leaders(traveller)).forEach(announce);
                 } else if (change.field().equals("state")) {
-                    announce.accept(change.node() + " is " + change.after());
+                    announce.accept(
+                            new News(
+                                    change.after().equals("down")
+                                            ? News.Topic.OUTAGE
+                                            : News.Topic.OTHER,
+                                    change.node() + " is " + change.after()));
                 }
             }
         }

@@ -1,6 +1,7 @@
 package raft.shell.live;
 
 import raft.harness.cluster.NodeStatus;
+import raft.shell.live.News.Topic;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,14 +24,14 @@ final class Observer {
     private String rivals = "";
 
     /** Returns one line per change since the last call. */
-    List<String> news(List<NodeStatus> seen) {
-        List<String> lines = new ArrayList<>();
+    List<News> news(List<NodeStatus> seen) {
+        List<News> lines = new ArrayList<>();
         for (NodeStatus now : seen) {
             NodeStatus was = known.get(now.node());
             if (!now.reachable()) {
                 int missed = missedCount.merge(now.node(), 1, Integer::sum);
                 if (missed == SILENT_AFTER && was != null) {
-                    lines.add(now.node() + " does not answer");
+                    lines.add(new News(Topic.OUTAGE, now.node() + " does not answer"));
                     known.remove(now.node());
                 }
                 continue;
@@ -41,15 +42,16 @@ final class Observer {
             if (was == null) {
                 if (missed >= SILENT_AFTER) {
                     lines.add(
-                            now.node()
-                                    + " answers again as "
-                                    + now.role()
-                                    + " in term "
-                                    + now.term());
+                            News.plain(
+                                    now.node()
+                                            + " answers again as "
+                                            + now.role()
+                                            + " in term "
+                                            + now.term()));
                 }
             } else if (!was.role().equals(now.role())
                     || (now.isLeader() && was.term() != now.term())) {
-                lines.addAll(role(now.node(), was.role(), now.role(), now.term()));
+                lines.add(role(now.node(), was.role(), now.role(), now.term()));
             }
         }
         Map<String, Long> leaders = new TreeMap<>();
@@ -64,7 +66,7 @@ final class Observer {
      *
      * @param leaders the term of each node that claims to be leader
      */
-    List<String> rivals(Map<String, Long> leaders) {
+    List<News> rivals(Map<String, Long> leaders) {
         String now =
                 leaders.size() < 2
                         ? ""
@@ -80,20 +82,25 @@ final class Observer {
                                 .collect(Collectors.joining("; "));
         boolean isNews = !now.isEmpty() && !now.equals(rivals);
         rivals = now;
-        return isNews ? List.of("the nodes disagree about the leader: " + now) : List.of();
+        return isNews
+                ? List.of(new News(Topic.RIVALS, "the nodes disagree about the leader: " + now))
+                : List.of();
     }
 
     /** Describes a change of role in one line. */
-    static List<String> role(String node, String before, String role, long term) {
+    static News role(String node, String before, String role, long term) {
         return switch (role) {
-            case "leader" -> List.of(node + " became leader in term " + term);
-            case "candidate" -> List.of(node + " started an election in term " + term);
+            case "leader" -> new News(Topic.NEW_LEADER, node + " became leader in term " + term);
+            case "candidate" ->
+                    new News(Topic.ELECTION, node + " started an election in term " + term);
             case "pre-candidate" ->
-                    List.of(node + " hears no leader and asks if it could win an election");
+                    new News(
+                            Topic.ELECTION,
+                            node + " hears no leader and asks if it could win an election");
             default ->
                     before.equals("leader")
-                            ? List.of(node + " stepped down and is follower in term " + term)
-                            : List.of(node + " became follower in term " + term);
+                            ? News.plain(node + " stepped down and is follower in term " + term)
+                            : News.plain(node + " became follower in term " + term);
         };
     }
 }

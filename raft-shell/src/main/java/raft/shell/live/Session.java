@@ -68,16 +68,10 @@ public final class Session implements AutoCloseable {
     /** File in the run's folder from which a simulated session can be replayed. */
     public static final String JOURNEY = "journey.json";
 
-    /** Prefix of each message that reports a problem in the lab itself. */
-    static final String WARNING = "warning: ";
-
-    /** Begins the report of a broken rule. */
-    static final String BROKEN = "INVARIANT BROKEN: ";
-
     private final Path usualStore;
     private volatile @Nullable Path store;
     private final Map<String, Kept> branches = new TreeMap<>();
-    private volatile Consumer<String> announce;
+    private volatile Consumer<News> announce;
     private volatile @Nullable LiveCluster cluster;
     private volatile boolean interactive;
     private volatile boolean hasKeyboard;
@@ -96,7 +90,7 @@ public final class Session implements AutoCloseable {
      * @param histories the folder of all runs
      * @param announce receives one line per event of the cluster
      */
-    public Session(Path histories, Consumer<String> announce) {
+    public Session(Path histories, Consumer<News> announce) {
         this.usualStore = histories;
         this.announce = announce;
     }
@@ -153,24 +147,20 @@ public final class Session implements AutoCloseable {
         colour = on;
     }
 
-    public Consumer<String> announcer() {
+    public Consumer<News> announcer() {
         return announce;
     }
 
-    public void setAnnounce(Consumer<String> told) {
+    public void setAnnounce(Consumer<News> told) {
         announce = told;
     }
 
-    public void announce(String line) {
-        announce.accept(line);
+    public void announce(News news) {
+        announce.accept(news);
     }
 
-    /**
-     * Returns whether a line for {@link #announce(String)} reports a problem. In a script, the
-     * shell prints only such announcements.
-     */
-    public static boolean isProblem(String line) {
-        return line.startsWith(WARNING) || line.startsWith(BROKEN);
+    public void announce(String line) {
+        announce(News.plain(line));
     }
 
     // ---- The cluster ----
@@ -324,7 +314,7 @@ public final class Session implements AutoCloseable {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
         } catch (IOException e) {
-            announce(WARNING + "your commands cannot be recorded: " + e.getMessage());
+            announce(News.warning("your commands cannot be recorded: " + e.getMessage()));
         }
     }
 
@@ -346,7 +336,7 @@ public final class Session implements AutoCloseable {
                 folder.setRunning(false);
             }
         } catch (IOException e) {
-            announce(WARNING + "the run's folder cannot be written: " + e.getMessage());
+            announce(News.warning("the run's folder cannot be written: " + e.getMessage()));
         }
     }
 
@@ -361,7 +351,7 @@ public final class Session implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException | UsageException e) {
-            announce(WARNING + "this session cannot be saved for replay: " + e.getMessage());
+            announce(News.warning("this session cannot be saved for replay: " + e.getMessage()));
         }
     }
 

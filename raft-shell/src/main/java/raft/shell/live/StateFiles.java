@@ -20,12 +20,12 @@ import java.util.function.Consumer;
 final class StateFiles {
     private final Cluster cluster;
     private final Path folder;
-    private final Consumer<String> announce;
+    private final Consumer<News> announce;
     private final RunRecord record = new RunRecord();
     private @Nullable Witness witness;
     private boolean ended;
 
-    StateFiles(Cluster cluster, Path folder, Consumer<String> announce) {
+    StateFiles(Cluster cluster, Path folder, Consumer<News> announce) {
         this.cluster = cluster;
         this.folder = folder;
         this.announce = announce;
@@ -60,9 +60,8 @@ final class StateFiles {
     private void failed(IOException cause) {
         if (!ended) {
             announce.accept(
-                    Session.WARNING
-                            + "the states of the nodes cannot be recorded: "
-                            + cause.getMessage());
+                    News.warning(
+                            "the states of the nodes cannot be recorded: " + cause.getMessage()));
         }
         ended = true;
     }

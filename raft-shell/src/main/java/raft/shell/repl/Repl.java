@@ -22,6 +22,7 @@ import raft.harness.cluster.NodeStatus;
 import raft.shell.command.SafeOutput;
 import raft.shell.live.FaultInForce;
 import raft.shell.live.LiveCluster;
+import raft.shell.live.News;
 import raft.shell.live.Session;
 import raft.shell.live.Tally;
 import raft.shell.view.Paint;
@@ -180,7 +181,7 @@ public final class Repl {
             Status.getExistingStatus(terminal).ifPresent(Status::hide);
             session.setAnnounce(
                     line -> {
-                        out.println(line);
+                        out.println(line.words());
                         out.flush();
                     });
         }
@@ -324,8 +325,16 @@ public final class Repl {
 
     // ---- Events and the status line ----
 
-    private void printAbove(LineReader reader, String line) {
-        String painted = Paint.of(session.isColour()).event(line);
+    private void printAbove(LineReader reader, News line) {
+        Paint paint = Paint.of(session.isColour());
+        String painted =
+                switch (line.topic()) {
+                    case NEW_LEADER -> paint.role("leader", line.words());
+                    case ELECTION -> paint.role("candidate", line.words());
+                    case RIVALS -> paint.unsure(line.words());
+                    case OUTAGE, BROKEN_RULE -> paint.bad(line.words());
+                    case WARNING, OTHER -> paint.dim(line.words());
+                };
         if (ended) {
             return;
         }

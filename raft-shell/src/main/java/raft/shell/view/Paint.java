@@ -62,25 +62,6 @@ public final class Paint {
         return sgr(filled ? "30;48;5;" + colour : "38;5;" + colour, text);
     }
 
-    /** Colours a line that reports an event in the cluster, such as an election. */
-    public String event(String line) {
-        if (line.contains("became leader")) {
-            return role("leader", line);
-        }
-        if (line.contains("started an election") || line.contains("asks if it could win")) {
-            return role("candidate", line);
-        }
-        if (line.startsWith("the nodes disagree")) {
-            return unsure(line);
-        }
-        if (line.contains("does not answer")
-                || line.contains("INVARIANT")
-                || line.endsWith(" is down")) {
-            return bad(line);
-        }
-        return dim(line);
-    }
-
     private String sgr(String code, String text) {
         return on ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
     }

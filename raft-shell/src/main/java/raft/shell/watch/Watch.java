@@ -17,6 +17,7 @@ import picocli.CommandLine;
 
 import raft.shell.command.ShutdownHook;
 import raft.shell.live.LiveCluster;
+import raft.shell.live.News;
 import raft.shell.live.Session;
 import raft.shell.repl.Engine;
 import raft.shell.view.Paint;
@@ -133,7 +134,7 @@ public final class Watch {
             up.setSpeed(SLOW);
         }
         // Mute the shell's background messages, because they would garble the screen.
-        Consumer<String> announce = session.announcer();
+        Consumer<News> announce = session.announcer();
         session.setAnnounce(line -> {});
         // Hide the status line, which occupies the last row. The prompt restores it later.
         Status.getExistingStatus(terminal).ifPresent(Status::hide);

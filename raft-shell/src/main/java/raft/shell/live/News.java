@@ -1,0 +1,37 @@
+package raft.shell.live;
+
+import raft.harness.judge.Judgment;
+
+/** A line that the shell shows although the user did not ask, for example about a new leader. */
+public record News(Topic topic, String words) {
+    /** Decides the colour of a line, and whether a script prints it. */
+    public enum Topic {
+        NEW_LEADER,
+        ELECTION,
+        /** Several nodes claim to lead. */
+        RIVALS,
+        /** A node is down or does not answer. */
+        OUTAGE,
+        BROKEN_RULE,
+        /** A problem in the lab itself. */
+        WARNING,
+        OTHER
+    }
+
+    static News plain(String words) {
+        return new News(Topic.OTHER, words);
+    }
+
+    static News warning(String problem) {
+        return new News(Topic.WARNING, "warning: " + problem);
+    }
+
+    static News broken(Judgment rule) {
+        return new News(Topic.BROKEN_RULE, "INVARIANT BROKEN: " + rule.words());
+    }
+
+    /** Returns whether this line reports a problem. A script prints only such lines. */
+    public boolean isProblem() {
+        return topic == Topic.WARNING || topic == Topic.BROKEN_RULE;
+    }
+}
