@@ -55,7 +55,7 @@ public final class DockerCluster extends HostCluster {
         Engine engine = Engine.connect();
         Containers containers = null;
         try {
-            Cleaner.cleanStale(engine).forEach(progress);
+            Cleaner.cleanStale(engine).forEach(report -> progress.accept(report.words()));
             Images.Ready images = Images.ensure(engine, options.system().image(), progress);
             containers = new Containers(engine, options, equipment.needs(), images, runFolder);
             try (var _ = new SlowStep("starting the containers", progress)) {

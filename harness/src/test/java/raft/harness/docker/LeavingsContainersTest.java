@@ -136,7 +136,7 @@ final class LeavingsContainersTest {
 
         Cleaner.cleanStale(engine).forEach(System.err::println);
         assertThat(objectsOf(dead)).containsExactly(live, remote, similar, volume);
-        assertThat(Cleaner.cleanStale(engine)).noneMatch(line -> line.contains(dead));
+        assertThat(Cleaner.cleanStale(engine)).noneMatch(report -> report.words().contains(dead));
     }
 
     @Test

@@ -53,7 +53,7 @@ public final class CleanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<String> said = new ArrayList<>();
+        List<Cleaner.Report> said = new ArrayList<>();
         try (Engine engine = Engine.connect()) {
             said.addAll(all ? Cleaner.removeAll(engine) : Cleaner.cleanStale(engine));
             if (images) {
@@ -64,10 +64,8 @@ public final class CleanCommand implements Callable<Integer> {
             return ExitStatus.FAILURE;
         }
         said.addAll(Cleaner.removeCache(ProjectFolder.cache(), images));
-        print(said);
-        // Skipping something that another process still uses is not a failure.
-        boolean failed = said.stream().anyMatch(line -> line.startsWith("could not "));
-        return failed ? ExitStatus.FAILURE : 0;
+        print(said.stream().map(Cleaner.Report::words).toList());
+        return said.stream().anyMatch(Cleaner.Report::failed) ? ExitStatus.FAILURE : 0;
     }
 
     private void print(List<String> said) {

@@ -54,15 +54,18 @@ public final class Cleaner {
     private static final int DELETE_TRIES = 50;
     private static final long DELETE_PAUSE_MILLIS = 200;
 
+    /** What happened to one object, as a sentence. Leaving an object alone is not a failure. */
+    public record Report(String words, boolean failed) {}
+
     private Cleaner() {}
 
     /**
      * Removes what dead processes of this machine left behind. Objects stay if their process is
      * alive, or if that cannot be checked from here.
      *
-     * @return one sentence for each object that it removed or failed to remove
+     * @return one report for each object that it removed or failed to remove
      */
-    public static List<String> cleanStale(Engine engine) {
+    public static List<Report> cleanStale(Engine engine) {
         Owner me = Owner.here("");
         return remove(engine, labels -> isStale(labels, me));
     }
@@ -73,12 +76,12 @@ public final class Cleaner {
     }
 
     /** Removes all objects of one run. */
-    public static List<String> removeRun(Engine engine, String run) {
+    public static List<Report> removeRun(Engine engine, String run) {
         return remove(engine, labels -> labels != null && run.equals(labels.get(Owner.RUN)));
     }
 
     /** Removes the objects of all runs, even of those that are still in progress. */
-    public static List<String> removeAll(Engine engine) {
+    public static List<Report> removeAll(Engine engine) {
         return remove(engine, Cleaner::isOfAnyRun);
     }
 
@@ -90,9 +93,9 @@ public final class Cleaner {
         void now();
     }
 
-    private static List<String> remove(
+    private static List<Report> remove(
             Engine engine, Predicate<@Nullable Map<String, String>> ours) {
-        List<String> said = new ArrayList<>();
+        List<Report> said = new ArrayList<>();
         DockerClient docker = engine.commands();
         List<String> label = List.of(Owner.RUN);
         SwarmInfo swarm = docker.infoCmd().exec().getSwarm();
@@ -117,7 +120,7 @@ public final class Cleaner {
         List<Container> nodes = containers.stream().filter(c -> !isNet(c)).toList();
         try (ExecutorService workers = Executors.newCachedThreadPool()) {
             for (List<Container> kind : List.of(nodes, nets)) {
-                List<CompletableFuture<String>> removals = new ArrayList<>();
+                List<CompletableFuture<Report>> removals = new ArrayList<>();
                 for (Container container : kind) {
                     removals.add(
                             CompletableFuture.supplyAsync(
@@ -167,7 +170,7 @@ public final class Cleaner {
         return service.getSpec() == null ? null : service.getSpec().getLabels();
     }
 
-    private static String removeContainer(DockerClient docker, Container container) {
+    private static Report removeContainer(DockerClient docker, Container container) {
         return removed(
                 "container " + nameOf(container),
                 () ->
@@ -178,7 +181,7 @@ public final class Cleaner {
     }
 
     /** Removes the images that the lab has built; the next run builds them again. */
-    public static List<String> removeImages(Engine engine) {
+    public static List<Report> removeImages(Engine engine) {
         return ownImages(engine).stream()
                 .map(
                         tag ->
@@ -207,8 +210,8 @@ public final class Cleaner {
      *
      * @throws IOException if something cannot be deleted
      */
-    public static List<String> removeCache(Path cache, boolean whole) throws IOException {
-        List<String> said = new ArrayList<>();
+    public static List<Report> removeCache(Path cache, boolean whole) throws IOException {
+        List<Report> said = new ArrayList<>();
         if (!Files.isDirectory(cache)) {
             return said;
         }
@@ -220,7 +223,11 @@ public final class Cleaner {
                 FileLock lock = channel.tryLock()) {
             if (lock == null) {
                 return List.of(
-                        "left " + cache + " alone: another process is building images in it");
+                        new Report(
+                                "left "
+                                        + cache
+                                        + " alone: another process is building images in it",
+                                false));
             }
             List<Path> inside;
             try (Stream<Path> list = Files.list(cache)) {
@@ -232,7 +239,7 @@ public final class Cleaner {
             for (Path path : inside) {
                 if (whole || HALF_MADE.matcher(path.getFileName().toString()).lookingAt()) {
                     deleteHalfMade(path);
-                    said.add("removed " + path);
+                    said.add(new Report("removed " + path, false));
                 }
             }
         }
@@ -259,18 +266,19 @@ public final class Cleaner {
         }
     }
 
-    private static String removed(String what, Removal removal) {
+    private static Report removed(String what, Removal removal) {
         for (int triesLeft = DELETE_TRIES; ; triesLeft--) {
             try {
                 removal.now();
-                return "removed " + what;
+                return new Report("removed " + what, false);
             } catch (NotFoundException e) {
-                return "removed " + what + " (it was gone already)";
+                return new Report("removed " + what + " (it was gone already)", false);
             } catch (DockerException e) {
                 // Another process may be removing the same objects at this moment.
                 boolean inUse = e.getHttpStatus() == 409 || e.getHttpStatus() == 403;
                 if (!inUse || triesLeft == 0 || !pause()) {
-                    return "could not remove " + what + ": " + Engine.rootMessage(e);
+                    return new Report(
+                            "could not remove " + what + ": " + Engine.rootMessage(e), true);
                 }
             }
         }

@@ -622,7 +622,7 @@ public final class Containers implements AutoCloseable {
         }
         CompletableFuture.allOf(ending.toArray(CompletableFuture[]::new)).join();
         fittings.close();
-        List<String> removed = Cleaner.removeRun(engine, options.runId());
+        List<Cleaner.Report> removed = Cleaner.removeRun(engine, options.runId());
         assert removed != null;
         workers.shutdownNow();
         engine.close();

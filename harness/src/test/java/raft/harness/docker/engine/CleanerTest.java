@@ -18,6 +18,7 @@ final class CleanerTest {
         }
 
         assertThat(Cleaner.removeCache(cache, false))
+                .extracting(Cleaner.Report::words)
                 .containsExactly("removed " + cache.resolve("context.1"));
         Cleaner.removeCache(cache, true);
 
