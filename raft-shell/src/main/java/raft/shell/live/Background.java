@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * A workload that runs in the background while the user does other things.
  *
  * <p>Each key starts with the workload's name, for example "queue/3", so that it differs from the
- * user's keys. Only the owner thread of {@link LiveCluster} may use this class.
+ * user's keys. Only the {@link OwnerThread} may use this class.
  */
 final class Background {
     private final Workload workload;

@@ -1,6 +1,8 @@
 package raft.shell.live;
 
 import raft.harness.cluster.NodeStatus;
+import raft.harness.sim.travel.Moment;
+import raft.harness.sim.travel.Travel;
 import raft.shell.live.News.Topic;
 
 import java.util.ArrayList;
@@ -60,13 +62,48 @@ final class Observer {
         return lines;
     }
 
+    /** Returns one line per change in the event that a simulated cluster has just run. */
+    List<News> news(Moment moment, Travel travel) {
+        List<News> lines = new ArrayList<>();
+        for (Moment.Change change : moment.changes()) {
+            String node = change.node();
+            if (moment.restarts(node)) {
+                // A restart resets the node's role. Do not announce that as stepping down.
+                if (change.field().equals("state")) {
+                    lines.add(News.plain(node + " restarted"));
+                }
+            } else if (change.field().equals("role")
+                    && !change.after().equals("none")
+                    && !change.before().equals("none")) {
+                long term = travel.world().view(node).term();
+                lines.add(role(node, change.before(), change.after(), term));
+                lines.addAll(rivals(leaders(travel)));
+            } else if (change.field().equals("state")) {
+                Topic topic = change.after().equals("down") ? Topic.OUTAGE : Topic.OTHER;
+                lines.add(new News(topic, node + " is " + change.after()));
+            }
+        }
+        return lines;
+    }
+
+    private static Map<String, Long> leaders(Travel travel) {
+        Map<String, Long> leaders = new TreeMap<>();
+        for (String node : travel.nodes()) {
+            var view = travel.world().view(node);
+            if (view.role().equals("leader")) {
+                leaders.put(node, view.term());
+            }
+        }
+        return leaders;
+    }
+
     /**
      * Returns a line if several nodes claim to be leader, unless the previous call saw the same
      * claims. Such claims can be so brief that a user would miss them in 'status'.
      *
      * @param leaders the term of each node that claims to be leader
      */
-    List<News> rivals(Map<String, Long> leaders) {
+    private List<News> rivals(Map<String, Long> leaders) {
         String now =
                 leaders.size() < 2
                         ? ""
@@ -88,7 +125,7 @@ final class Observer {
     }
 
     /** Describes a change of role in one line. */
-    static News role(String node, String before, String role, long term) {
+    private static News role(String node, String before, String role, long term) {
         return switch (role) {
             case "leader" -> new News(Topic.NEW_LEADER, node + " became leader in term " + term);
             case "candidate" ->

@@ -1,0 +1,272 @@
+package raft.shell.live;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.history.HistoryEvent;
+import raft.checker.history.HistoryHeader;
+import raft.harness.cluster.Cluster;
+import raft.harness.cluster.Completion;
+import raft.harness.cluster.Invocation;
+import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.ActiveFault;
+import raft.harness.judge.Judgment;
+import raft.harness.judge.SelfChecking;
+import raft.harness.sim.travel.Decision;
+import raft.harness.sim.travel.Moment;
+import raft.harness.sim.travel.Travel;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The work of the {@link OwnerThread}: it sends requests to the cluster, lets time pass, and hands
+ * each completion to the history and to the part that waits for it.
+ */
+final class Driver implements OwnerThread.Job {
+    private static final long SLICE_NANOS = 5_000_000;
+    private static final long VIRTUAL_SLICE_NANOS = 1_000_000;
+
+    final OwnerThread owner = new OwnerThread(this);
+    final LiveFaults faults = new LiveFaults();
+    final Waiters waiters = new Waiters();
+    final TypedClients clients;
+    final WorkloadRunner workloads;
+    final Recorder recorder;
+    final Cluster cluster;
+    final @Nullable Travel travel;
+    final Pacer pacer;
+    final Lookout lookout;
+    private final Consumer<News> announce;
+    private final Observer observer = new Observer();
+    private final StateFiles states;
+    private boolean brokenAnnounced;
+
+    /**
+     * @param firstProcess the first process number of the user's clients
+     */
+    Driver(
+            LiveCluster.Maker maker,
+            Path folder,
+            HistoryHeader header,
+            Consumer<News> announce,
+            double speed,
+            long firstProcess) {
+        this.announce = announce;
+        this.clients = new TypedClients(firstProcess);
+        this.workloads = new WorkloadRunner(firstProcess);
+        this.recorder =
+                new Recorder(
+                        folder.resolve("history.jsonl"),
+                        header,
+                        problem -> announce.accept(News.warning(problem)));
+        // A simulated cluster calls its listener while it starts, which needs the fields above.
+        this.cluster = maker.make(new Ear());
+        this.travel = cluster instanceof Travel traveller ? traveller : null;
+        this.states = new StateFiles(cluster, folder, announce);
+        this.pacer = new Pacer(speed, cluster.nowNanos());
+        this.lookout = new Lookout(cluster, this::sampled);
+    }
+
+    // ---- Requests to the cluster. A simulated cluster has them recorded through its listener ----
+
+    void invoke(String command, Invocation invocation) {
+        if (travel == null) {
+            recorder.invoked(invocation, cluster.nowNanos());
+            cluster.invoke(invocation);
+        } else {
+            boolean begun = travel.decide(command, new Decision.Act.Invoke(invocation));
+            assert begun;
+        }
+    }
+
+    void inject(String command, ActiveFault fault) {
+        if (travel == null) {
+            recorder.faultAsked(fault, true, cluster.nowNanos());
+            cluster.inject(fault);
+        } else {
+            boolean begun = travel.decide(command, new Decision.Act.Inject(fault));
+            assert begun;
+        }
+    }
+
+    void heal(ActiveFault fault) {
+        if (travel == null) {
+            recorder.faultAsked(fault, false, cluster.nowNanos());
+            cluster.heal(fault);
+        } else {
+            boolean begun = travel.decide("heal " + fault.id(), new Decision.Act.Heal(fault));
+            assert begun;
+        }
+    }
+
+    /** Catches up with a simulated cluster that a command has moved in time. */
+    void travelled(Travel traveller) {
+        pacer.rebase(traveller.nowNanos());
+        // Do not announce a broken rule: the calling command reports it.
+        brokenAnnounced = !traveller.brokenRules().isEmpty();
+        lookout.read(traveller);
+    }
+
+    // ---- Time ----
+
+    @Override
+    public void turn() throws InterruptedException {
+        long now = cluster.nowNanos();
+        // If time stands still, the workload does too, so that scripts are repeatable.
+        boolean goesOn = travel == null || pacer.speed() > 0 || isHurried();
+        long wakeNanos =
+                goesOn ? workloads.startDue(now, cluster, due -> invoke("", due)) : Long.MAX_VALUE;
+        if (travel != null) {
+            virtualTurn(now, wakeNanos);
+            announceBroken(travel.brokenRules());
+        } else {
+            Completion completion = cluster.poll(Math.min(now + SLICE_NANOS, wakeNanos));
+            if (completion != null) {
+                take(completion, cluster.nowNanos());
+            }
+        }
+        lookout.look(owner);
+        if (waiters.isAwaited()) {
+            boolean stuck =
+                    cluster instanceof SelfChecking checked && !checked.brokenRules().isEmpty();
+            waiters.settle(lookout.latest(), stuck ? Long.MAX_VALUE : cluster.nowNanos());
+        }
+    }
+
+    private void virtualTurn(long now, long wakeNanos) throws InterruptedException {
+        boolean hurry = isHurried();
+        long target =
+                pacer.speed() > 0
+                        ? pacer.target(now)
+                        : Math.min(
+                                hurry ? now + VIRTUAL_SLICE_NANOS : now, waiters.deadlineNanos());
+        if (target > now) {
+            // Completions arrive through the listener, so the result is not needed.
+            var _ = cluster.poll(Math.max(now, Math.min(target, wakeNanos)));
+        }
+        if (pacer.speed() > 0 || !hurry || cluster.nowNanos() == now) {
+            owner.idle(SLICE_NANOS / 2);
+        }
+    }
+
+    private boolean isHurried() {
+        return clients.isAwaited() || faults.isAwaited() || waiters.isAwaited();
+    }
+
+    // ---- What the cluster reports ----
+
+    private void take(Completion completion, long nanos) {
+        switch (completion) {
+            case Completion.Operation ended -> operationEnded(ended, nanos);
+            case Completion.FaultChange change -> faultChanged(change, nanos);
+            case Completion.Observation ignored -> {}
+        }
+    }
+
+    private void operationEnded(Completion.Operation ended, long nanos) {
+        HistoryEvent event = recorder.completed(ended, nanos);
+        if (clients.owns(ended.invocation().process())) {
+            clients.ended(ended);
+        } else if (event != null) {
+            workloads.ended(event);
+        }
+    }
+
+    private void faultChanged(Completion.FaultChange change, long nanos) {
+        ActiveFault fault = faults.withId(change.faultId());
+        if (fault != null) {
+            recorder.faultChanged(fault, change.injected(), change.outcome(), nanos);
+            faults.changed(fault, change, nanos);
+        }
+    }
+
+    private void sampled(List<NodeStatus> seen) {
+        states.save(seen);
+        observer.news(seen).forEach(announce);
+    }
+
+    private void announceBroken(List<Judgment> broken) {
+        if (broken.isEmpty()) {
+            return;
+        }
+        if (isHurried()) {
+            // The simulation has stopped, so waiting would never end.
+            failAwaited(new BrokenRuleException(broken.getFirst()));
+        }
+        if (!brokenAnnounced) {
+            brokenAnnounced = true;
+            announce.accept(News.broken(broken.getFirst()));
+            announce.accept(News.plain("the simulation has stopped; 'why' explains it"));
+        }
+    }
+
+    private void failAwaited(RuntimeException problem) {
+        clients.failAwaited(problem);
+        faults.failAwaited(problem);
+        waiters.failAwaited(problem);
+    }
+
+    @Override
+    public void failed(RuntimeException problem) {
+        announce.accept(News.warning("the shell can no longer control the cluster: " + problem));
+    }
+
+    @Override
+    public void end(RuntimeException answer) {
+        recorder.close();
+        states.close();
+        failAwaited(answer);
+    }
+
+    /** Records the events of a simulated cluster, also while it replays its past. */
+    private final class Ear implements Travel.Listener {
+        @Override
+        public void restarted() {
+            recorder.restart();
+            brokenAnnounced = false;
+            faults.clearActive();
+            clients.freeAll();
+            workloads.forget();
+            UsageException turned = new UsageException("you went back in time");
+            clients.failAwaited(turned);
+            faults.failAwaited(turned);
+        }
+
+        @Override
+        public void decided(Decision decision) {
+            long now = decision.timeNanos();
+            switch (decision.act()) {
+                case Decision.Act.Invoke(Invocation asked) -> {
+                    clients.invoked(asked.process());
+                    recorder.invoked(asked, now);
+                }
+                case Decision.Act.Inject(ActiveFault fault) -> {
+                    faults.learn(fault);
+                    recorder.faultAsked(fault, true, now);
+                }
+                case Decision.Act.Heal(ActiveFault fault) -> recorder.faultAsked(fault, false, now);
+                case Decision.Act.FailSync(long _, ActiveFault fault) ->
+                        faults.halted(decision.words(), fault, now);
+                case Decision.Act.HealAll() -> faults.clearActive();
+                case Decision.Act.Observe(),
+                        Decision.Act.Hasten(_),
+                        Decision.Act.Drop(_),
+                        Decision.Act.Duplicate(_),
+                        Decision.Act.Delay(_, _) -> {}
+            }
+        }
+
+        @Override
+        public void completed(Completion completion, long nowNanos) {
+            take(completion, nowNanos);
+        }
+
+        @Override
+        public void changed(Moment moment) {
+            if (travel != null && !travel.isRepeating()) {
+                observer.news(moment, travel).forEach(announce);
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package raft.shell.live;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Completion;
+import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultOutcome;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The faults of a cluster that a user drives: which ones are active, and which outcomes a command
+ * waits for. Any thread may call {@link #inForce}; the rest is for the {@link OwnerThread}.
+ */
+final class LiveFaults {
+    private final Map<Long, ActiveFault> known = new HashMap<>();
+    private final Map<Long, String> commands = new HashMap<>();
+    private final Map<Long, FaultInForce> active = new TreeMap<>();
+    private final Map<Long, CompletableFuture<FaultOutcome>> awaited = new HashMap<>();
+    private volatile List<FaultInForce> inForce = List.of();
+    private long nextId = 1;
+
+    List<FaultInForce> inForce() {
+        return inForce;
+    }
+
+    /** Gives a fault that the user typed its number. */
+    ActiveFault create(String command, String kind, FaultAction action) {
+        ActiveFault fault = new ActiveFault(nextId, kind, action);
+        learn(fault);
+        commands.put(fault.id(), command);
+        return fault;
+    }
+
+    /** Remembers a fault, which may come from the past of a simulated run. */
+    void learn(ActiveFault fault) {
+        known.put(fault.id(), fault);
+        nextId = Math.max(nextId, fault.id() + 1);
+    }
+
+    @Nullable ActiveFault withId(long id) {
+        return known.get(id);
+    }
+
+    boolean isActive(ActiveFault fault) {
+        return active.containsKey(fault.id());
+    }
+
+    /** Completes {@code answer} when the fault is next injected or healed. */
+    void await(ActiveFault fault, CompletableFuture<FaultOutcome> answer) {
+        awaited.put(fault.id(), answer);
+    }
+
+    void changed(ActiveFault fault, Completion.FaultChange change, long nanos) {
+        if (!change.injected()) {
+            active.remove(fault.id());
+            inForce = List.copyOf(active.values());
+        } else if (lasts(fault) && change.outcome().status() != FaultOutcome.Status.SKIPPED) {
+            String command = commands.getOrDefault(fault.id(), fault.kind());
+            add(new FaultInForce(command, fault, change.outcome(), nanos));
+        }
+        CompletableFuture<FaultOutcome> waiting = awaited.remove(fault.id());
+        if (waiting != null) {
+            waiting.complete(change.outcome());
+        }
+    }
+
+    private static boolean lasts(ActiveFault fault) {
+        return !(fault.action() instanceof FaultAction.RaftCommand
+                || fault.isPermanent()
+                || fault.action() instanceof FaultAction.ClockReset);
+    }
+
+    /** Adds the fault that keeps a node down after the user let its fsync fail. */
+    void halted(String command, ActiveFault fault, long nanos) {
+        learn(fault);
+        List<String> evidence = List.of("the node halted after a failed fsync");
+        add(
+                new FaultInForce(
+                        command,
+                        fault,
+                        new FaultOutcome(FaultOutcome.Status.INSTALLED, evidence),
+                        nanos));
+    }
+
+    private void add(FaultInForce fault) {
+        active.put(fault.fault().id(), fault);
+        inForce = List.copyOf(active.values());
+    }
+
+    void clearActive() {
+        active.clear();
+        inForce = List.of();
+    }
+
+    boolean isAwaited() {
+        return !awaited.isEmpty();
+    }
+
+    void failAwaited(RuntimeException problem) {
+        awaited.values().forEach(waiting -> waiting.completeExceptionally(problem));
+        awaited.clear();
+    }
+}
