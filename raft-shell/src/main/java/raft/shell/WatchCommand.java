@@ -23,6 +23,7 @@ import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
 import raft.shell.command.Consent;
 import raft.shell.command.ExitStatus;
+import raft.shell.command.Home;
 import raft.shell.command.InSession;
 import raft.shell.drive.ClusterCommand;
 import raft.shell.live.Session;
@@ -212,7 +213,11 @@ final class WatchCommand implements Callable<Integer>, InSession {
         Path real = folder.toRealPath();
         var _ =
                 own.follow(
-                        run, kind, nodes, _ -> FollowedCluster.played(real, kind, nodes, playhead));
+                        Home.version(),
+                        run,
+                        kind,
+                        nodes,
+                        _ -> FollowedCluster.played(real, kind, nodes, playhead));
         return true;
     }
 

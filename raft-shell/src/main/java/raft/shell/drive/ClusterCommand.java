@@ -23,6 +23,7 @@ import raft.harness.report.RunFiles;
 import raft.harness.run.PlantedBug;
 import raft.harness.subject.Subject;
 import raft.shell.command.Consent;
+import raft.shell.command.Home;
 import raft.shell.command.Verb;
 import raft.shell.live.LiveCluster;
 import raft.shell.live.UsageException;
@@ -173,6 +174,7 @@ public final class ClusterCommand {
                 if (other.run().equals(wanted)) {
                     return session()
                             .follow(
+                                    Home.version(),
                                     wanted,
                                     "docker",
                                     other.nodes(),
@@ -192,6 +194,7 @@ public final class ClusterCommand {
             }
             return session()
                     .follow(
+                            Home.version(),
                             wanted,
                             run.kind(),
                             run.nodes(),

@@ -22,6 +22,7 @@ import raft.harness.subject.Subject;
 import raft.harness.subject.Subjects;
 import raft.shell.command.ClusterKind;
 import raft.shell.command.DurationOption;
+import raft.shell.command.Home;
 import raft.shell.command.OwnPrograms;
 import raft.shell.command.Verb;
 import raft.shell.live.LiveCluster;
@@ -162,6 +163,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
         LiveCluster up =
                 session()
                         .take(
+                                Home.version(),
                                 subject.kind(),
                                 names,
                                 chosen,

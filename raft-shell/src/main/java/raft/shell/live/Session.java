@@ -15,7 +15,6 @@ import raft.harness.sim.travel.JourneyFile;
 import raft.harness.subject.Subject;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
-import raft.shell.command.Home;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -210,11 +209,17 @@ public final class Session implements AutoCloseable {
     /**
      * Starts a cluster and its recording. Calls {@link #down} first.
      *
+     * @param version the version of the lab, for test.json
      * @param kind "docker", "sim" or "bin"
      * @throws IOException if the run's folder cannot be written
      */
     public LiveCluster take(
-            String kind, List<String> nodes, long seed, Origin began, FolderMaker maker)
+            String version,
+            String kind,
+            List<String> nodes,
+            long seed,
+            Origin began,
+            FolderMaker maker)
             throws IOException {
         down();
         RunFolder folder = RunFolder.create(histories(), "shell", seed, Instant.now());
@@ -243,7 +248,7 @@ public final class Session implements AutoCloseable {
                                                 folder.path().resolve("session.raft").toString()),
                                         null,
                                         List.of()),
-                                List.of(Home.version(), "java " + Runtime.version()),
+                                List.of(version, "java " + Runtime.version()),
                                 subject == null
                                         ? null
                                         : Parameters.Source.here(subject.arguments())),
@@ -270,9 +275,14 @@ public final class Session implements AutoCloseable {
      * @param guest gets the folder of this shell's own run
      */
     public LiveCluster follow(
-            String name, String kind, List<String> nodes, Function<Path, Cluster> guest)
+            String version,
+            String name,
+            String kind,
+            List<String> nodes,
+            Function<Path, Cluster> guest)
             throws IOException {
         return take(
+                version,
                 kind,
                 nodes,
                 0,

@@ -34,6 +34,7 @@ import raft.harness.sim.travel.Travel;
 import raft.harness.subject.Simulated;
 import raft.shell.command.Consent;
 import raft.shell.command.DurationOption;
+import raft.shell.command.Home;
 import raft.shell.command.Verb;
 import raft.shell.drive.ClusterCommand;
 import raft.shell.live.LiveCluster;
@@ -428,6 +429,7 @@ public final class LoadCommand extends Verb {
             throws IOException {
         return session()
                 .take(
+                        Home.version(),
                         "sim",
                         Scenario.members(options),
                         options.seed(),
