@@ -40,7 +40,6 @@ import raft.shell.history.MeaningOptions;
 import raft.shell.live.UsageException;
 import raft.shell.view.TextLines;
 
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
@@ -251,12 +250,7 @@ public final class WhyCommand implements Callable<Integer> {
 
     private int printReasons(RunFiles files) throws IOException {
         Outcome verdict = verdict(files);
-        List<String> reasons = new ArrayList<>(files.texts("reasons"));
-        for (JsonNode gate : files.results().path("gates")) {
-            if (verdict != Outcome.VIOLATION && !gate.path("passed").asBoolean(true)) {
-                reasons.add(gate.path("words").asString(""));
-            }
-        }
+        List<String> reasons = new ArrayList<>(files.whyNotValid());
         reasons.addAll(files.texts("stuckNodes"));
         reasons.addAll(files.texts("selfTest"));
         if (histories.json()) {

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
+import raft.harness.report.RunFiles;
 
 import tools.jackson.databind.JsonNode;
 
@@ -93,13 +94,6 @@ record PlannedTest(
         for (JsonNode byOutcome : results.path("counts")) {
             succeeded += byOutcome.path("ok").asLong(0);
         }
-        List<String> reasons = new ArrayList<>();
-        results.path("reasons").forEach(reason -> reasons.add(reason.asString("")));
-        for (JsonNode gate : results.path("gates")) {
-            if (!gate.path("passed").asBoolean(true)) {
-                reasons.add(gate.path("words").asString(""));
-            }
-        }
         double seconds = results.path("seconds").asDouble(0);
         JsonNode explanation = results.path("explanation");
         String run = results.path("run").asString("");
@@ -112,7 +106,7 @@ record PlannedTest(
                 seconds > 0 ? succeeded / seconds : 0,
                 results.path("availability").path("longestUnavailableMillis").asLong(-1),
                 explanation.isString() ? explanation.asString() : null,
-                reasons,
+                RunFiles.objections(results),
                 results.path("repeat").asString(repeat),
                 NightRun.explain(run, log),
                 results.path("searchedSeeds").asLong(0));

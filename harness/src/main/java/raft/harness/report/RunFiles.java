@@ -6,6 +6,7 @@ import raft.checker.model.Isolation;
 import raft.harness.earlier.OlderResults;
 import raft.harness.files.FileFormat;
 import raft.harness.files.NewerFormatException;
+import raft.harness.judge.Outcome;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The files in a run's folder. The folder may be incomplete, damaged or from another version: every
@@ -124,6 +126,28 @@ public final class RunFiles {
         return results.path(field).valueStream().map(text -> text.asString("")).toList();
     }
 
+    /**
+     * Returns why the run is not valid, apart from the checker's {@link #explanation}. A violation
+     * needs no evidence, so its failed gates do not count.
+     */
+    public List<String> whyNotValid() {
+        return results.path("verdict").asString("").equals(Outcome.VIOLATION.label())
+                ? texts("reasons")
+                : objections(results);
+    }
+
+    /** Returns the reasons in the content of a results.json, and then its failed gates. */
+    public static List<String> objections(JsonNode results) {
+        Stream<JsonNode> failedGates =
+                results.path("gates")
+                        .valueStream()
+                        .filter(gate -> !gate.path("passed").asBoolean(true))
+                        .map(gate -> gate.path("words"));
+        return Stream.concat(results.path("reasons").valueStream(), failedGates)
+                .map(words -> words.asString(""))
+                .toList();
+    }
+
     /** Returns whether the run has a verdict. */
     public boolean isFinished() {
         return results.has("verdict");
@@ -179,20 +203,12 @@ public final class RunFiles {
         for (JsonNode byOutcome : results.path("counts")) {
             succeeded += byOutcome.path("ok").asLong(0);
         }
-        JsonNode reasons = results.path("reasons");
         String why = newer != null ? newer.getMessage() : explanation();
         if (why != null && results.has("anomaly")) {
             why = why.lines().findFirst().orElse("");
         }
         if (why == null) {
-            why = reasons.isArray() && !reasons.isEmpty() ? reasons.get(0).asString("") : "";
-        }
-        if (why.isEmpty() && results.path("gates").isArray()) {
-            for (JsonNode gate : results.path("gates")) {
-                if (why.isEmpty() && !gate.path("passed").asBoolean(true)) {
-                    why = gate.path("words").asString("");
-                }
-            }
+            why = objections(results).stream().findFirst().orElse("");
         }
         List<String> faults = new ArrayList<>();
         test.path("faults").forEach(fault -> faults.add(fault.asString("")));
