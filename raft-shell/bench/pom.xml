@@ -54,6 +54,18 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <!-- The benchmarks share the generators of histories with the checker's tests. -->
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/main/java</root>
+                <root>${project.basedir}/../../harness/checker/src/samples/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

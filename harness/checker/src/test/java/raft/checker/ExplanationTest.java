@@ -15,6 +15,7 @@ import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Operation;
 import raft.checker.model.Samples;
+import raft.checker.samples.RandomHistories;
 
 import java.io.IOException;
 import java.nio.file.Files;

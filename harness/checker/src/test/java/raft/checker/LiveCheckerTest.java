@@ -10,6 +10,7 @@ import raft.checker.history.Value;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
+import raft.checker.samples.HistoryGenerator;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import raft.checker.history.History;
 import raft.checker.model.Model;
 import raft.checker.model.Samples;
+import raft.checker.samples.RandomHistories;
 
 import java.time.Duration;
 import java.util.List;

@@ -11,6 +11,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
+import raft.checker.samples.HistoryGenerator;
 
 import java.util.List;
 import java.util.SplittableRandom;

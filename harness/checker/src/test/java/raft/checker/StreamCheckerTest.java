@@ -14,6 +14,7 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
+import raft.checker.samples.HistoryGenerator;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -15,12 +15,12 @@ import picocli.CommandLine.Spec;
 
 import raft.checker.Budget;
 import raft.checker.Checker;
-import raft.checker.HistoryGenerator;
 import raft.checker.LiveChecker;
 import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.model.Models;
+import raft.checker.samples.HistoryGenerator;
 import raft.shell.live.UsageException;
 
 import tools.jackson.databind.json.JsonMapper;

@@ -5,11 +5,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.checker.HistoryGenerator;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
+import raft.checker.samples.HistoryGenerator;
 import raft.harness.files.FileTools;
 import raft.shell.command.Home;
 

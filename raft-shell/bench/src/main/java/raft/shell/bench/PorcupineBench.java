@@ -2,7 +2,6 @@ package raft.shell.bench;
 
 import raft.checker.Budget;
 import raft.checker.Checker;
-import raft.checker.RandomHistories;
 import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
@@ -10,6 +9,7 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Value;
 import raft.checker.model.Models;
+import raft.checker.samples.RandomHistories;
 import raft.harness.files.FileTools;
 import raft.shell.live.UsageException;
 

@@ -1,4 +1,4 @@
-package raft.checker;
+package raft.checker.samples;
 
 import org.jspecify.annotations.Nullable;
 
