@@ -219,7 +219,7 @@ final class RaftMessages {
     /** Counts a vote, and checks that the candidate's log is not older than the voter's. */
     private Judgment granted(ObservedNode voter, ObservedNode candidate, JsonNode answer) {
         Election election = elections.get(candidate);
-        if (election == null || voter == candidate) {
+        if (election == null || voter.equals(candidate)) {
             return Judgment.VALID;
         }
         boolean sameTerm = answer.path("term").asLong(-1) == election.term;
@@ -284,7 +284,7 @@ final class RaftMessages {
         boolean twice =
                 before != null
                         && before.term == term
-                        && before.candidate != candidate
+                        && !before.candidate.equals(candidate)
                         && isSame(voter, before.life);
         return twice
                 ? violation(

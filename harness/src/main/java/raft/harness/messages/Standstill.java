@@ -91,7 +91,7 @@ final class Standstill {
                             : "No node leads, and the term stays at " + term);
         }
         for (ObservedNode node : present) {
-            if (leader == null || node == leader) {
+            if (leader == null || node.equals(leader)) {
                 continue;
             }
             if (refusals.getOrDefault(node, 0L) >= REPEATS_MIN) {

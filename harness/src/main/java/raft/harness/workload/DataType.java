@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 public enum DataType {
     REGISTER("cas", "write") {
-        /** A cas comes first, because its answer depends on the key's state. */
+        // A cas comes first, because its answer depends on the key's state.
         @Override
         List<Operation> writes(Value key, Value lastRead, Value fresh) {
             Operation write = new Operation("write", key, fresh);
@@ -57,7 +57,7 @@ public enum DataType {
         }
     },
     LOCK("acquire") {
-        /** A lock stays held if its client has died, so an acquire might never succeed. */
+        // A lock stays held if its client has died, so an acquire might never succeed.
         @Override
         @Nullable Operation read(Value key) {
             return null;
@@ -68,7 +68,7 @@ public enum DataType {
             return List.of(new Operation("acquire", key, Value.NIL));
         }
 
-        /** If the unanswered acquire succeeded, no client will release that lock. */
+        // If the unanswered acquire succeeded, no client will release that lock.
         @Override
         public Operation again(Operation tried) {
             return new Operation("acquire", Value.of(tried.key() + "-again"), Value.NIL);
@@ -86,13 +86,13 @@ public enum DataType {
                     Operation.transaction(List.of(TxnStep.append(key, fresh), TxnStep.read(key))));
         }
 
-        /** The final write reads its key itself. */
+        // The final write reads its key itself.
         @Override
         @Nullable Operation readBack(Value key) {
             return null;
         }
 
-        /** At read committed, a transaction need not see its own append, but a later one will. */
+        // At read committed, a transaction need not see its own append, but a later one will.
         @Override
         boolean isOld(Value answer, Set<Value> written) {
             return TxnStep.of(answer).getLast().elements().stream().noneMatch(written::contains);

@@ -73,7 +73,7 @@ final class DocumentsTest {
     void everyOptionThatIsMentionedExists(Document page) {
         assertThat(page.spans())
                 .filteredOn(span -> span.matches("--[a-z].*") && !FOREIGN.contains(span))
-                .filteredOn(span -> !OPTIONS.contains(span.split("[ =]")[0]))
+                .filteredOn(span -> !OPTIONS.contains(span.split("[ =]", -1)[0]))
                 .isEmpty();
     }
 
@@ -129,7 +129,8 @@ final class DocumentsTest {
             boolean isScript = block.stream().allMatch(DocumentsTest::beginsWithVerb);
             for (String line : block) {
                 if (isScript || line.startsWith(PROMPT)) {
-                    calls.add(new Call(PROMPT + line.replace(PROMPT, "").split(" {3}")[0], true));
+                    calls.add(
+                            new Call(PROMPT + line.replace(PROMPT, "").split(" {3}", -1)[0], true));
                 } else if (line.startsWith("--")) {
                     calls.add(new Call("test " + line, true));
                 } else {
@@ -160,7 +161,7 @@ final class DocumentsTest {
     }
 
     private static boolean beginsWithVerb(String line) {
-        return SHELL.getSubcommands().containsKey(line.split(" ")[0]);
+        return SHELL.getSubcommands().containsKey(line.split(" ", -1)[0]);
     }
 
     private static List<String> problems(Call call) {
