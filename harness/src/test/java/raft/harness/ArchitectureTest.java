@@ -31,6 +31,7 @@ final class ArchitectureTest {
                 "workload | checker.history checker.model",
                 "faults | nothing",
                 "os | nothing",
+                "decode | nothing",
                 "cluster | checker.history faults workload",
                 "system | checker.history faults cluster",
                 "protocol | checker.history faults workload cluster system base client",

@@ -1,0 +1,118 @@
+package raft.harness.decode;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.decode.Connection.Side;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Chooses the decoder for each connection and each datagram, from the bytes alone. */
+public final class Decoders {
+    private final @Nullable PrivateEncoding own;
+    private final Payloads payloads;
+
+    /**
+     * @param projects folders that may hold the program's .proto files; they are searched when the
+     *     first gRPC connection appears
+     * @param own the user's decoder, which gets only what the others cannot read
+     */
+    public Decoders(List<Path> projects, @Nullable PrivateEncoding own) {
+        this.own = own;
+        this.payloads = new Payloads(own);
+    }
+
+    /** Starts to read a new TCP connection. One thread at a time may use the connection. */
+    public Connection open(Connection.Listener listener) {
+        Link link = new Link();
+        return new Both(stream(Side.CALLER, link, listener), stream(Side.LISTENER, link, listener));
+    }
+
+    /** Reads one UDP datagram. Its messages come from the side {@code CALLER}. */
+    public void datagram(byte[] bytes, Connection.Listener listener) {
+        Direction.Group values =
+                (buffer, at) -> valueReaders(() -> new Input(buffer, at), new Link());
+        Direction direction =
+                new Direction(Side.CALLER, List.of(values, this::ownReader), listener);
+        guarded(
+                direction,
+                () -> {
+                    direction.read(bytes, 0, bytes.length);
+                    direction.close();
+                });
+    }
+
+    private Direction stream(Side side, Link link, Connection.Listener listener) {
+        Direction.Group plain =
+                (buffer, at) -> streamReaders(() -> new Input(buffer, at), side, link);
+        Direction.Group greeted =
+                (buffer, at) -> at == 0 ? greetedReaders(buffer, link) : List.of();
+        return new Direction(side, List.of(plain, this::ownReader, greeted), listener);
+    }
+
+    private List<Reader> streamReaders(Supplier<Input> inputs, Side side, Link link) {
+        if (side == Side.LISTENER && link.hasTypedCalls) {
+            return List.of(new TypedCallReader(inputs.get(), side, link));
+        }
+        List<Reader> readers = new ArrayList<>();
+        readers.add(new HttpReader(inputs.get(), side, link, payloads));
+        readers.addAll(valueReaders(inputs, link));
+        readers.add(new HandshakeReader(inputs.get(), payloads));
+        if (side == Side.CALLER) {
+            readers.add(new TypedCallReader(inputs.get(), side, link));
+        }
+        return readers;
+    }
+
+    private List<Reader> valueReaders(Supplier<Input> inputs, Link link) {
+        List<Reader> readers = new ArrayList<>();
+        for (Prefix prefix : Prefix.ALL) {
+            readers.add(new PrefixedReader(inputs.get(), prefix, payloads));
+        }
+        readers.add(new BareReader(inputs.get(), link));
+        return readers;
+    }
+
+    private List<Reader> ownReader(Buffer buffer, long position) {
+        return own == null
+                ? List.of()
+                : List.of(new PrivateReader(new Input(buffer, position), own));
+    }
+
+    private List<Reader> greetedReaders(Buffer buffer, Link link) {
+        List<Reader> readers = new ArrayList<>();
+        for (Greeting greeting : Greeting.ALL) {
+            for (Reader rest : valueReaders(() -> new Input(buffer, 0), link)) {
+                readers.add(new GreetedReader(greeting, rest));
+            }
+        }
+        return readers;
+    }
+
+    /** Keeps a defect in this package or in the listener from ending the caller's thread. */
+    private static void guarded(Direction direction, Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException | StackOverflowError e) {
+            direction.fail("the lab failed to handle it: " + e);
+        }
+    }
+
+    private record Both(Direction fromCaller, Direction fromListener) implements Connection {
+        @Override
+        public void read(Side sender, byte[] bytes, int from, int length) {
+            guarded(of(sender), () -> of(sender).read(bytes, from, length));
+        }
+
+        @Override
+        public void closed(Side sender) {
+            guarded(of(sender), of(sender)::close);
+        }
+
+        private Direction of(Side sender) {
+            return sender == Side.CALLER ? fromCaller : fromListener;
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package raft.harness.decode;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.decode.Connection.Side;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Finds the encoding of one direction by letting several readers try the same bytes.
+ *
+ * <p>The message that ends first wins, so the result does not depend on how the bytes are split
+ * into reads. Readers that agree with the winner stay, because a short message cannot tell a varint
+ * from a one-byte length. A weak message wins only when no other reader still waits for bytes. If
+ * all readers fail, the next group of readers starts at the end of the last message.
+ */
+final class Direction {
+    /** Makes readers that start at a position. */
+    interface Group {
+        List<Reader> readers(Buffer buffer, long position);
+    }
+
+    private static final int SLICE_BYTES = 256 << 10;
+    private static final String CUT_SHORT = "it ends in the middle of a message";
+
+    private static final class Candidate {
+        final Reader reader;
+        @Nullable Decoded message;
+
+        Candidate(Reader reader) {
+            this.reader = reader;
+        }
+    }
+
+    private final Side side;
+    private final Connection.Listener listener;
+    private final Iterator<Group> groups;
+    private final Buffer buffer = new Buffer();
+    private final List<Candidate> candidates = new ArrayList<>();
+
+    /** Position up to which the bytes are read for good. */
+    private long settled;
+
+    private @Nullable String cause;
+    private boolean isOver;
+
+    Direction(Side side, List<Group> groups, Connection.Listener listener) {
+        this.side = side;
+        this.groups = groups.iterator();
+        this.listener = listener;
+    }
+
+    void read(byte[] bytes, int from, int length) {
+        for (int done = 0; done < length && !isOver; done += SLICE_BYTES) {
+            buffer.append(bytes, from + done, Math.min(SLICE_BYTES, length - done));
+            deliver();
+            if (buffer.size() > Limits.BUFFERED_BYTES) {
+                fail("a message is larger than 16 MB");
+            }
+        }
+    }
+
+    void close() {
+        buffer.close();
+        if (buffer.end() > 0) {
+            deliver();
+        }
+        isOver = true;
+    }
+
+    void fail(String why) {
+        if (!isOver) {
+            isOver = true;
+            candidates.clear();
+            buffer.forgetBefore(buffer.end());
+            listener.unreadable(side, why);
+        }
+    }
+
+    private void deliver() {
+        while (!isOver) {
+            boolean wasCertain = advanceAll();
+            if (!candidates.isEmpty()) {
+                Decoded message = winner();
+                if (message == null) {
+                    break;
+                }
+                accept(message);
+            } else if (wasCertain || !groups.hasNext()) {
+                fail(cause != null ? cause : unknown());
+            } else {
+                for (Reader reader : groups.next().readers(buffer, settled)) {
+                    candidates.add(new Candidate(reader));
+                }
+            }
+        }
+        if (!isOver) {
+            buffer.forgetBefore(settled);
+        }
+    }
+
+    /** Lets each reader look for its next message. Returns whether one of them is certain. */
+    private boolean advanceAll() {
+        for (Iterator<Candidate> all = candidates.iterator(); all.hasNext(); ) {
+            Candidate candidate = all.next();
+            boolean isAlive = advance(candidate);
+            if (candidate.reader.isCertain()) {
+                candidates.clear();
+                if (isAlive) {
+                    candidates.add(candidate);
+                    settled = candidate.reader.in.position();
+                }
+                return true;
+            }
+            if (!isAlive) {
+                all.remove();
+            }
+        }
+        return false;
+    }
+
+    private boolean advance(Candidate candidate) {
+        Reader reader = candidate.reader;
+        try {
+            if (candidate.message == null) {
+                Decoded message = reader.next();
+                if (message != null) {
+                    candidate.message = message.endingAt(reader.in.position());
+                } else if (buffer.isClosed()) {
+                    Unreadable.unless(reader.isBetweenMessages(), CUT_SHORT);
+                }
+            }
+            return true;
+        } catch (RuntimeException e) {
+            boolean isLimit = e instanceof Unreadable known && known.isLimit;
+            if (reader.isCertain() || reader instanceof PrivateReader || settled > 0 || isLimit) {
+                cause = e instanceof Unreadable ? e.getMessage() : "a message is malformed";
+            }
+            return false;
+        }
+    }
+
+    private @Nullable Decoded winner() {
+        Decoded strong = null;
+        Decoded weak = null;
+        boolean isAnyWaiting = false;
+        for (Candidate candidate : candidates) {
+            Decoded message = candidate.message;
+            if (message == null) {
+                isAnyWaiting = !buffer.isClosed();
+            } else if (candidate.reader.isWeak(message)) {
+                weak = weak == null ? message : weak;
+            } else if (strong == null || message.end() < strong.end()) {
+                strong = message;
+            }
+        }
+        return strong != null || isAnyWaiting ? strong : weak;
+    }
+
+    private void accept(Decoded message) {
+        candidates.removeIf(other -> other.message == null || other.message.end() != message.end());
+        candidates.forEach(candidate -> candidate.message = null);
+        settled = message.end();
+        cause = null;
+        if (!Payloads.isSkipped(message)) {
+            listener.message(side, message);
+        }
+    }
+
+    private String unknown() {
+        Input in = new Input(buffer, settled);
+        if (in.has(0, "\026\003")) {
+            return "it is TLS";
+        }
+        String start = HexFormat.ofDelimiter(" ").formatHex(in.copy(0, Math.min(4, in.size())));
+        return "its encoding is unknown (it starts with " + start + ")";
+    }
+}

@@ -1,0 +1,88 @@
+package raft.harness.decode;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayOutputStream;
+import java.util.Map;
+
+/** Collects the body of one HTTP/1 message. */
+final class HttpBody {
+    private enum State {
+        SIZED,
+        UNTIL_CLOSE,
+        CHUNK_SIZE,
+        CHUNK,
+        CHUNK_END,
+        TRAILERS,
+        DONE
+    }
+
+    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private State state;
+    private int missing;
+
+    private HttpBody(State state, int missing) {
+        this.state = state;
+        this.missing = missing;
+    }
+
+    static HttpBody of(Map<String, String> headers, boolean mayEndWithClose) {
+        String type = headers.getOrDefault("content-type", "");
+        // Such a body may never end, and its messages would be lost without notice.
+        Unreadable.unless(
+                !type.contains("event-stream") && !type.contains("ndjson"),
+                "it streams messages inside one HTTP body");
+        String coding = headers.get("transfer-encoding");
+        if (coding != null) {
+            Unreadable.unless(coding.equals("chunked"), "its HTTP transfer encoding is unknown");
+            return new HttpBody(State.CHUNK_SIZE, 0);
+        }
+        String length = headers.get("content-length");
+        if (length != null) {
+            return new HttpBody(State.SIZED, Limits.checkSize(Long.parseLong(length)));
+        }
+        return new HttpBody(mayEndWithClose ? State.UNTIL_CLOSE : State.DONE, 0);
+    }
+
+    /** Returns the whole body, or null if more bytes are needed. */
+    byte @Nullable [] read(Input in) {
+        while (state != State.DONE) {
+            if (!step(in)) {
+                return null;
+            }
+        }
+        return bytes.toByteArray();
+    }
+
+    private boolean step(Input in) {
+        if (state == State.UNTIL_CLOSE) {
+            Limits.checkSize((long) bytes.size() + in.size());
+            bytes.writeBytes(in.take(in.size()));
+            state = in.isClosed() ? State.DONE : state;
+            return in.isClosed();
+        }
+        if (state == State.SIZED || state == State.CHUNK) {
+            if (in.size() < missing) {
+                return false;
+            }
+            bytes.writeBytes(in.take(missing));
+            state = state == State.SIZED ? State.DONE : State.CHUNK_END;
+            return true;
+        }
+        String line = in.takeLine();
+        if (line == null) {
+            return false;
+        }
+        if (state == State.CHUNK_SIZE) {
+            missing = Limits.checkSize(Long.parseLong(line.split(";", 2)[0].strip(), 16));
+            Limits.checkSize((long) bytes.size() + missing);
+            state = missing == 0 ? State.TRAILERS : State.CHUNK;
+        } else if (state == State.CHUNK_END) {
+            Unreadable.unless(line.isEmpty(), "an HTTP chunk is longer than its size");
+            state = State.CHUNK_SIZE;
+        } else if (line.isEmpty()) {
+            state = State.DONE;
+        }
+        return true;
+    }
+}

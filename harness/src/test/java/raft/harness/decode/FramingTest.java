@@ -1,0 +1,201 @@
+package raft.harness.decode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static raft.harness.decode.Connection.Side.CALLER;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Checks JSON in every framing, and how the framing is chosen. */
+final class FramingTest {
+    @SuppressWarnings("ImmutableEnumChecker")
+    enum Framing {
+        LINES(value -> value + "\n"),
+        CRLF(value -> value + "\r\n"),
+        BARE(value -> value),
+        NUL(value -> value + "\0"),
+        BAR(value -> value + "|"),
+        SEQUENCE(value -> "\036" + value + "\n"),
+        BYTE(value -> Wire.bigEndian(value.length(), 1) + value),
+        BIG_2(value -> Wire.bigEndian(value.length(), 2) + value),
+        BIG_4(value -> Wire.bigEndian(value.length(), 4) + value),
+        BIG_8(value -> Wire.bigEndian(value.length(), 8) + value),
+        LITTLE_2(value -> Wire.littleEndian(value.length(), 2) + value),
+        LITTLE_4(value -> Wire.littleEndian(value.length(), 4) + value),
+        LITTLE_8(value -> Wire.littleEndian(value.length(), 8) + value),
+        VARINT(value -> Wire.varint(value.length()) + value),
+        ZEROS(value -> "%08d%s".formatted(value.length(), value)),
+        BLANKS_BEFORE(value -> "%10d%s".formatted(value.length(), value)),
+        BLANKS_AFTER(value -> "%-10d%s".formatted(value.length(), value)),
+        NETSTRING(value -> value.length() + ":" + value + ","),
+        LENGTH_LINE(value -> value.length() + "\n" + value + "\n"),
+        HASH(value -> value.length() + "#" + value);
+
+        final UnaryOperator<String> frame;
+
+        Framing(UnaryOperator<String> frame) {
+            this.frame = frame;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void deliversEachMessageWithItsLastByte(Framing framing) {
+        for (int seed = 0; seed < 40; seed++) {
+            Random random = new Random(seed);
+            Wire wire = new Wire(Wire.PLAIN, seed);
+            long sent = 0;
+            for (int count = 0; count < 6; ) {
+                JsonNode value = Wire.randomObject(random, 0);
+                String json = Wire.latin(Wire.JSON.writeValueAsBytes(value));
+                if (framing == Framing.BYTE && json.length() > 255) {
+                    continue;
+                }
+                String frame = framing.frame.apply(json);
+                assertThat(wire.call(frame).from(CALLER)).hasSize(++count);
+                assertThat(wire.from(CALLER).getLast().body()).isEqualTo(value);
+                assertThat(wire.from(CALLER).getLast().end())
+                        .isEqualTo(sent + frame.lastIndexOf('}') + 1);
+                sent += frame.length();
+            }
+            assertThat(wire.close().problems).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void noLengthOfTheFirstMessageMisleads(Framing framing) {
+        for (int length = 8; length < (framing == Framing.BYTE ? 256 : 600); length++) {
+            String first = "{'a':'" + "x".repeat(length - 8) + "'}";
+            String second = "{'b':'" + "y".repeat(26) + "'}";
+            Wire wire = new Wire();
+            Stream.of(first, second)
+                    .forEach(value -> wire.call(framing.frame.apply(value.replace('\'', '"'))));
+            assertThat(wire.texts(CALLER)).as("length %d", length).containsExactly(first, second);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void damageDoesNotMakeMessagesDependOnTheSplit(Framing framing) {
+        for (int seed = 1; seed < 60; seed++) {
+            String frames = framing.frame.apply("{\"a\":[1,{\"b\":\"c\"}]}").repeat(3);
+            byte[] bytes = SamplesTest.damage(seed).apply(Wire.bytes(frames));
+            Wire whole = new Wire().send(CALLER, bytes).close();
+            Wire split = new Wire(Wire.PLAIN, 1).send(CALLER, bytes).close();
+            assertThat(split.texts(CALLER)).as("seed %d", seed).isEqualTo(whole.texts(CALLER));
+            assertThat(split.problems).hasSameSizeAs(whole.problems);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "node1\n",
+                "client 2\r\n",
+                "5001\n",
+                "\2",
+                "\0\0\0\3",
+                "\3\0\0\0\0\0\0\0",
+                "\0\5node1"
+            })
+    void skipsAGreeting(String greeting) {
+        for (Framing framing : List.of(Framing.LINES, Framing.BIG_4)) {
+            Wire wire =
+                    new Wire(Wire.PLAIN, 1)
+                            .call(greeting + framing.frame.apply("{\"term\":1}").repeat(2));
+            assertThat(wire.texts(CALLER)).containsExactly("{'term':1}", "{'term':1}");
+            assertThat(wire.close().problems).isEmpty();
+        }
+    }
+
+    @Test
+    void tagBecomesTheLabel() {
+        Wire wire = new Wire(Wire.PLAIN, 1).call("VOTE {\"a\":\"{}\"}\ncommit:[1]\n");
+        assertThat(wire.texts(CALLER)).containsExactly("VOTE {'a':'{}'}", "commit [1]");
+    }
+
+    @Test
+    void readsScalarsAndPythonLiterals() {
+        assertThat(new Wire().call("true\n5\n\"ok\"\n").texts(CALLER))
+                .containsExactly("true", "5", "'ok'");
+        assertThat(new Wire().call("{'a': (True,), 2: None, 'b': '\\x41\\\\'}").texts(CALLER))
+                .containsExactly("{'a':[true],'2':null,'b':'A\\\\'}");
+    }
+
+    @Test
+    void readsWriteUtf() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        new DataOutputStream(bytes).writeUTF("[\"é😀\"]");
+        assertThat(new Wire().send(CALLER, bytes.toByteArray()).texts(CALLER))
+                .containsExactly("['é😀']");
+    }
+
+    @Test
+    void readsDatagrams() {
+        Wire wire = new Wire();
+        Stream.of("{\"a\":1}\n", "\0\3[2]", "\b\1\22\7{\"a\":1}")
+                .forEach(bytes -> Wire.PLAIN.datagram(Wire.bytes(bytes), wire));
+        assertThat(wire.texts(CALLER)).containsExactly("{'a':1}", "[2]");
+        assertThat(wire.problems).hasSize(1);
+    }
+
+    @Test
+    void keepsTheBytesOfAnUnreadableMessageInAnIntactFrame() {
+        assertThat(new Wire().call("[1]\nPING 3\n[2]\n").texts(CALLER))
+                .containsExactly("[1]", "unread PING 3", "[2]");
+        assertThat(new Wire().call("\0\3[1]\0\2no\0\3[2]").texts(CALLER))
+                .containsExactly("[1]", "unread no", "[2]");
+    }
+
+    @Test
+    void saysWhyItCannotRead() {
+        assertThat(new Wire().call("\26\3\1\2\0\1\0\1\374\3\3" + "\252".repeat(30)).problems)
+                .containsExactly("it is TLS");
+        assertThat(new Wire().call("*1\r\n$4\r\nPING\r\n").problems)
+                .containsExactly("its encoding is unknown (it starts with 2a 31 0d 0a)");
+        assertThat(new Wire().call("[1]\n{\"a\":").close().problems)
+                .containsExactly("it ends in the middle of a message");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\b\1\22\7{\"a\":1}",
+                "[{\"a\":1},oops]",
+                "{\"a\":\"\377\"}",
+                "OK\n",
+                "12\n",
+                "\222\1\2"
+            })
+    void doesNotGuess(String bytes) {
+        Wire wire = new Wire().call(bytes).close();
+        assertThat(wire.from(CALLER)).isEmpty();
+        assertThat(wire.problems).hasSize(1);
+    }
+
+    @Test
+    void randomBytesAreNeverAMessage() {
+        Random random = new Random(1);
+        for (int i = 0; i < 2000; i++) {
+            byte[] bytes = new byte[1 + random.nextInt(200)];
+            random.nextBytes(bytes);
+            Wire wire = new Wire().send(CALLER, bytes).close();
+            assertThat(wire.texts(CALLER)).isEmpty();
+            assertThat(wire.problems).hasSize(1);
+        }
+    }
+}
