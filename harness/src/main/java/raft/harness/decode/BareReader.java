@@ -22,6 +22,7 @@ final class BareReader extends Reader {
     private boolean isAtLineStart;
     private boolean isInOtherLine;
     private boolean hasSkipped;
+    private boolean isExpected;
 
     BareReader(Input in, Link link) {
         super(in);
@@ -61,20 +62,24 @@ final class BareReader extends Reader {
 
     private void checkStart(Format current) {
         if (format == null) {
+            isExpected = current == link.bareFormat;
             // A number is more likely a length or a node's ID than a message.
             Unreadable.unless(!Input.isDigit(in.at(0)) && in.at(0) != '-', "it is only a number");
             Unreadable.unless(current == Format.JSON || !hasSkipped, "it starts with blanks");
             boolean isScalar = current == Format.MESSAGE_PACK && !MessagePack.isContainer(in.at(0));
-            Unreadable.unless(!isScalar || link.hasMessagePack, "it is only a scalar");
+            Unreadable.unless(!isScalar || isExpected, "it is only a scalar");
         }
     }
 
     private Decoded take(Format current, int end) {
         Decoded message = current.read(in.copy(0, end));
+        // Two bytes such as "]." are a pickle of protocol 1, but more likely chance.
+        boolean mayBeChance = format == null && current == Format.PICKLE && end < 4;
+        Unreadable.unless(!mayBeChance || isExpected, "it is unknown");
         if (current == Format.MESSAGE_PACK) {
-            boolean isKnown = format != null || link.hasMessagePack;
+            boolean isKnown = format != null || isExpected;
             Unreadable.unless(isKnown || MessagePack.hasNames(in.copy(0, end)), "it is unknown");
-            link.hasMessagePack = true;
+
             message = rpc.unwrap(message);
         }
         in.skip(end);
@@ -120,10 +125,16 @@ final class BareReader extends Reader {
     }
 
     @Override
+    void chosen() {
+        link.bareFormat = format;
+    }
+
+    @Override
     boolean isWeak(Decoded message) {
         JsonNode body = message.body();
-        return format == Format.MESSAGE_PACK
-                ? !body.isObject() || body.isEmpty()
-                : format == Format.JSON && !body.isContainer();
+        if (isExpected || format == Format.PICKLE) {
+            return false;
+        }
+        return format == Format.JSON ? !body.isContainer() : !body.isObject() || body.isEmpty();
     }
 }

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 public final class Decoders {
     private final @Nullable PrivateEncoding own;
     private final Payloads payloads;
+    private final Protos protos;
 
     /**
      * @param projects folders that may hold the program's .proto files; they are searched when the
@@ -22,6 +23,7 @@ public final class Decoders {
     public Decoders(List<Path> projects, @Nullable PrivateEncoding own) {
         this.own = own;
         this.payloads = new Payloads(own);
+        this.protos = new Protos(projects);
     }
 
     /** Starts to read a new TCP connection. One thread at a time may use the connection. */
@@ -58,6 +60,8 @@ public final class Decoders {
         }
         List<Reader> readers = new ArrayList<>();
         readers.add(new HttpReader(inputs.get(), side, link, payloads));
+        readers.add(new Http2Reader(inputs.get(), side, link, protos));
+        readers.add(new ZmtpReader(inputs.get(), payloads));
         readers.addAll(valueReaders(inputs, link));
         readers.add(new HandshakeReader(inputs.get(), payloads));
         if (side == Side.CALLER) {
@@ -72,6 +76,7 @@ public final class Decoders {
             readers.add(new PrefixedReader(inputs.get(), prefix, payloads));
         }
         readers.add(new BareReader(inputs.get(), link));
+        readers.add(new GobReader(inputs.get()));
         return readers;
     }
 

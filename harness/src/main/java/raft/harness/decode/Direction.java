@@ -162,6 +162,7 @@ final class Direction {
 
     private void accept(Decoded message) {
         candidates.removeIf(other -> other.message == null || other.message.end() != message.end());
+        candidates.getFirst().reader.chosen();
         candidates.forEach(candidate -> candidate.message = null);
         settled = message.end();
         cause = null;

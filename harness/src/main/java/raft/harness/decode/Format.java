@@ -2,11 +2,12 @@ package raft.harness.decode;
 
 import org.jspecify.annotations.Nullable;
 
-/** An encoding of single values that shows where each value ends. */
+/** An encoding of single values. */
 enum Format {
     JSON,
     PICKLE,
     MESSAGE_PACK,
+    GOB,
     COMPRESSED;
 
     /** Finds the end of one value. It continues where it stopped, so its work is linear. */
@@ -19,9 +20,12 @@ enum Format {
     static @Nullable Format of(Input in, int start) {
         int first = in.at(start);
         int second = in.at(start + 1);
-        boolean needsSecond = first == 0x80 || first == 'c' || first == 'x' || first == 0x1f;
-        if (first < 0 || (needsSecond && second < 0 && !in.isClosed())) {
+        int afterLength = in.at(start + (first >= 0xfe ? GobReader.lengthBytes(first) : 1));
+        if (first < 0 || (afterLength < 0 && !in.isClosed() && (first <= 0x80 || first >= 0xfe))) {
             return null;
+        }
+        if ((first < 0x80 || first >= 0xfe) && GobReader.startsDefinition(afterLength)) {
+            return GOB;
         }
         if ((first == 0x80 && second >= 2 && second <= 5) || "(}]".indexOf(first) >= 0) {
             return PICKLE;
@@ -36,12 +40,16 @@ enum Format {
         return first >= 0x80 ? MESSAGE_PACK : JSON;
     }
 
+    boolean hasScanner() {
+        return this != GOB && this != COMPRESSED;
+    }
+
     Scanner scanner(int start) {
         return switch (this) {
             case JSON -> new JsonScanner(start);
             case PICKLE -> new PickleScanner(start);
             case MESSAGE_PACK -> new MessagePackScanner(start);
-            case COMPRESSED -> throw new Unreadable("compressed data has no length in front");
+            case GOB, COMPRESSED -> throw new Unreadable("a value has no length in front");
         };
     }
 
@@ -51,6 +59,7 @@ enum Format {
             case JSON -> JsonText.read(bytes);
             case PICKLE -> Decoded.of(PickleTree.of(Unpickler.load(bytes)), "pickle");
             case MESSAGE_PACK -> Decoded.of(MessagePack.read(bytes), MessagePack.ENCODING);
+            case GOB -> GobReader.read(bytes);
             case COMPRESSED -> {
                 byte[] plain = Compression.expand(bytes);
                 Unreadable.unless(of(Input.of(plain), 0) != COMPRESSED, "it is compressed twice");

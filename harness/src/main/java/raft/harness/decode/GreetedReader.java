@@ -35,6 +35,11 @@ final class GreetedReader extends Reader {
     }
 
     @Override
+    void chosen() {
+        rest.chosen();
+    }
+
+    @Override
     boolean isCertain() {
         return rest.isCertain();
     }

@@ -73,6 +73,9 @@ final class HttpReader extends Reader {
     }
 
     private Reader upgraded() {
+        if (link.upgrade.equals("websocket")) {
+            return new WebSocketReader(in, payloads);
+        }
         throw new Unreadable("it switches from HTTP to '" + link.upgrade + "'");
     }
 
@@ -124,7 +127,9 @@ final class HttpReader extends Reader {
     /** Returns the body to read, or null if the request only sets up another protocol. */
     private @Nullable HttpBody startRequest(Matcher line) {
         if (line.group(1).equals("CONNECT")) {
-            link.upgrade = "connect";
+            // Go's net/rpc starts in this way when it shares its port with HTTP.
+            link.hasAskedForTunnel = true;
+            successor = new GobReader(in);
             return null;
         }
         label = line.group(2).replaceFirst("^https?://[^/?]*", "").split("\\?", 2)[0];
@@ -142,6 +147,10 @@ final class HttpReader extends Reader {
         int status = Integer.parseInt(line.group(1));
         if (status == 101) {
             link.upgrade = headers.getOrDefault("upgrade", "");
+        }
+        if (status == 200 && link.hasAskedForTunnel) {
+            successor = new GobReader(in);
+            return null;
         }
         if (status < 200) {
             return null;

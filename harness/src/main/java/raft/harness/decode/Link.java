@@ -18,7 +18,13 @@ final class Link {
     /** The protocol that an HTTP server has switched to, or empty. */
     String upgrade = "";
 
-    boolean hasMessagePack;
+    boolean hasAskedForTunnel;
+
+    /**
+     * The format of the bare values that one side has sent, which the other side likely uses too.
+     */
+    @Nullable Format bareFormat;
+
     boolean hasTypedCalls;
 
     void opened(long exchange, Call call) {

@@ -47,7 +47,7 @@ final class PrefixedReader extends Reader {
             return null;
         }
         int end = start + (int) frame.length();
-        if (found != Format.COMPRESSED) {
+        if (found.hasScanner()) {
             scan(found, start, end);
         }
         if (frame.length() > Limits.MESSAGE_BYTES) {

@@ -1,5 +1,7 @@
 package raft.harness.decode;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 
 /** Rewrites Python's repr of dicts, lists and tuples as JSON. The JSON parser checks the result. */
@@ -10,6 +12,7 @@ final class PythonLiteral {
     private final String text;
     private final StringBuilder json = new StringBuilder();
     private int at;
+    private final Deque<Character> open = new ArrayDeque<>();
 
     private PythonLiteral(String text) {
         this.text = text;
@@ -27,8 +30,14 @@ final class PythonLiteral {
         char c = text.charAt(at++);
         switch (c) {
             case '\'', '"' -> copyString(c);
-            case '(' -> json.append('[');
-            case ')' -> json.append(']');
+            case '(', '[' -> {
+                open.push(c == '(' ? ')' : ']');
+                json.append('[');
+            }
+            case ')', ']' -> {
+                Unreadable.unless(!open.isEmpty() && open.pop() == c, "some text is not JSON");
+                json.append(']');
+            }
             case ',' -> json.append(text.startsWith(")", at) ? "" : ",");
             default -> copyWord(at - 1);
         }

@@ -28,6 +28,9 @@ abstract class Reader {
         return message.bytes() != null;
     }
 
+    /** Tells this reader that its last message has won. */
+    void chosen() {}
+
     /** Returns whether the direction may end here without losing a part of a message. */
     boolean isBetweenMessages() {
         return in.size() == 0;

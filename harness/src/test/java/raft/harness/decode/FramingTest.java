@@ -14,6 +14,7 @@ import tools.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
@@ -194,7 +195,7 @@ final class FramingTest {
             byte[] bytes = new byte[1 + random.nextInt(200)];
             random.nextBytes(bytes);
             Wire wire = new Wire().send(CALLER, bytes).close();
-            assertThat(wire.texts(CALLER)).isEmpty();
+            assertThat(wire.texts(CALLER)).as(Arrays.toString(bytes)).isEmpty();
             assertThat(wire.problems).hasSize(1);
         }
     }

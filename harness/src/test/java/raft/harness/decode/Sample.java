@@ -17,7 +17,8 @@ import java.util.function.UnaryOperator;
  * messages are the values that the programs were given to send.
  */
 record Sample(String name, JsonNode recording) {
-    private static final List<String> FILES = List.of("pickle", "xmlrpc");
+    private static final List<String> FILES =
+            List.of("pickle", "xmlrpc", "msgpack", "gob", "grpc", "sockets");
 
     static final Path FOLDER = Path.of("src/test/resources/raft/harness/decode");
     static final Decoders DECODERS = new Decoders(List.of(FOLDER), null);
