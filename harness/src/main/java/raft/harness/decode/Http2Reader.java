@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 
 /** Splits one direction of cleartext HTTP/2 into gRPC calls. */
@@ -44,6 +45,9 @@ final class Http2Reader extends Reader {
 
     /** Open calls, the one that was used longest ago first. */
     private final LinkedHashMap<Integer, GrpcCall> calls = new LinkedHashMap<>(4, 0.75f, true);
+
+    /** The latest streams that this side has reset. Netty may still send their queued frames. */
+    private final LinkedHashSet<Integer> reset = new LinkedHashSet<>();
 
     private long bufferedBytes;
     private @Nullable HPackDecoder hpack;
@@ -136,8 +140,12 @@ final class Http2Reader extends Reader {
             default -> in.skip(content);
         }
         if (type == RST_STREAM) {
-            // The receiver drops a partial message too.
+            // The receiver drops a partial message and all later frames too.
             remove(id);
+            reset.add(id);
+            if (reset.size() > OPEN_STREAMS) {
+                reset.removeFirst();
+            }
         }
         return true;
     }
@@ -159,7 +167,7 @@ final class Http2Reader extends Reader {
             throw new Unreadable("HTTP/2 headers are malformed");
         }
         block = null;
-        if (!calls.containsKey(stream)) {
+        if (!calls.containsKey(stream) && !reset.contains(stream)) {
             open(headers);
         }
     }
@@ -187,7 +195,11 @@ final class Http2Reader extends Reader {
     private @Nullable Decoded readData() {
         GrpcCall call = calls.get(stream);
         if (call == null) {
-            throw new Unreadable("HTTP/2 data belongs to no open call");
+            Unreadable.unless(reset.contains(stream), "HTTP/2 data belongs to no open call");
+            int dropped = Math.min(data, in.size());
+            in.skip(dropped);
+            data -= dropped;
+            return null;
         }
         int count = Math.min(Math.min(data, in.size()), call.wanted());
         data -= count;

@@ -70,9 +70,11 @@ final class PickleTree {
     private @Nullable JsonNode standard(String name, Pickled value) {
         List<Object> arguments = value.arguments;
         return switch (name) {
-            case "set", "frozenset" ->
-                    arguments.isEmpty() ? list(value.items) : tree(arguments.getFirst());
-            case "deque" -> list(value.items);
+            case "set", "frozenset", "deque" ->
+                    arguments.isEmpty() || !value.items.isEmpty()
+                            ? list(value.items)
+                            : tree(arguments.getFirst());
+
             case "OrderedDict" -> arguments.isEmpty() ? dict(value.entries) : null;
             case "defaultdict" -> dict(value.entries);
             case "Counter" -> tree(arguments.getFirst());

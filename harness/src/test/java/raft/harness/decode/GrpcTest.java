@@ -74,6 +74,17 @@ final class GrpcTest {
     }
 
     @Test
+    void dropsDataAfterAResetAsTheReceiverDoes() throws IOException {
+        write("a.proto", PROTO);
+        Wire wire =
+                open().call(frame(1, 4, 1, HEADERS) + frame(3, 0, 1, Wire.bigEndian(8, 4)))
+                        .call(frame(1, 4, 3, HEADERS) + frame(0, 1, 1, message("\b\1")))
+                        .call(frame(0, 1, 3, message("\b\3")));
+        assertThat(wire.texts(CALLER)).containsExactly("REQUEST 3 M {'a':3}");
+        assertThat(wire.close().problems).isEmpty();
+    }
+
+    @Test
     void asksForTheProtoFile() throws IOException {
         write("node_modules/a.proto", PROTO);
         assertThat(call("").problems)
