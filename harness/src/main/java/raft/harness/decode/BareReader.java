@@ -66,8 +66,12 @@ final class BareReader extends Reader {
             // A number is more likely a length or a node's ID than a message.
             Unreadable.unless(!Input.isDigit(in.at(0)) && in.at(0) != '-', "it is only a number");
             Unreadable.unless(current == Format.JSON || !hasSkipped, "it starts with blanks");
-            boolean isScalar = current == Format.MESSAGE_PACK && !MessagePack.isContainer(in.at(0));
-            Unreadable.unless(!isScalar || isExpected, "it is only a scalar");
+        }
+        if (current == Format.MESSAGE_PACK && !MessagePack.isContainer(in.at(0))) {
+            // Most bytes are a valid number, so numbers would turn any data into messages.
+            boolean isWordOrFlag = in.at(0) > 0xa0 && in.at(0) <= 0xc3;
+            boolean isKnown = format != null || isExpected;
+            Unreadable.unless(isKnown && isWordOrFlag, "a MessagePack value is not a message");
         }
     }
 

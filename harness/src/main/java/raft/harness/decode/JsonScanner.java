@@ -104,7 +104,9 @@ final class JsonScanner implements Format.Scanner {
         if (in.at(end) < 0) {
             return in.isClosed() ? end : -1;
         }
-        Unreadable.unless(end > start && !isOfWord(in.at(end)), "some text is not JSON");
+        // A number right before another value is that value's type or length.
+        boolean isAlone = !isOfWord(in.at(end)) && in.at(end) != '{' && in.at(end) != '[';
+        Unreadable.unless(end > start && isAlone, "some text is not JSON");
         return end;
     }
 }

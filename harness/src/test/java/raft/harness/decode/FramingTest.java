@@ -188,6 +188,14 @@ final class FramingTest {
         assertThat(wire.problems).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\1\201\243abc\1\2\201\243abc\1", "1{\"abc\":1}2{\"abc\":1}"})
+    void typeBytesAreNotMessages(String bytes) {
+        Wire wire = new Wire().call(bytes).close();
+        assertThat(wire.texts(CALLER)).containsExactly("{'abc':1}");
+        assertThat(wire.problems).hasSize(1);
+    }
+
     @Test
     void randomBytesAreNeverAMessage() {
         Random random = new Random(1);
