@@ -145,7 +145,7 @@ final class Protobuf {
     private static JsonNode number(String type, long bits) {
         return switch (type) {
             case "bool" -> NODES.booleanNode(bits != 0);
-            case "int32" -> Values.number((int) bits);
+            case "int32" -> NODES.numberNode((int) bits);
             case "uint32", "fixed32" -> Values.number(bits & 0xffffffffL);
             case "uint64", "fixed64" -> Values.unsigned(bits);
             case "sint32", "sint64" -> Values.number((bits >>> 1) ^ -(bits & 1));

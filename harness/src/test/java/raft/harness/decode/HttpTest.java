@@ -17,6 +17,7 @@ import java.util.Random;
 
 final class HttpTest {
     private static final String OK = "HTTP/1.1 200 OK\r\n";
+    private static final String FORM = "Content-Type: application/x-www-form-urlencoded\r\n";
 
     static String sized(String body) {
         return "Content-Length: " + body.length() + "\r\n\r\n" + body;
@@ -63,10 +64,7 @@ final class HttpTest {
         Wire wire =
                 new Wire()
                         .call("GET /a?term=3&ok=true&id=007&n=%C3%A9+x&l=1&l=2 HTTP/1.1\r\n\r\n")
-                        .call(
-                                "POST /b HTTP/1.1\r\n"
-                                        + "Content-Type: application/x-www-form-urlencoded\r\n"
-                                        + sized("a=-1&b=False"))
+                        .call("POST /b HTTP/1.1\r\n" + FORM + sized("a=-1&b=False"))
                         .call("POST /c?from=2&a=5 HTTP/1.1\r\n" + sized("{\"a\":1}"))
                         .call("GET http://n1:80/d HTTP/1.0\r\n\r\n");
         assertThat(wire.texts(CALLER))
@@ -81,10 +79,8 @@ final class HttpTest {
     void readsEveryKindOfAnswer() {
         Wire wire =
                 new Wire(Wire.PLAIN, 1)
-                        .call(
-                                "POST /a HTTP/1.1\r\n"
-                                        + "Expect: 100-continue\r\n"
-                                        + "Content-Length: 2\r\n\r\n")
+                        .call("POST /a HTTP/1.1\r\nExpect: 100-continue\r\n")
+                        .call("Content-Length: 2\r\n\r\n")
                         .answer("HTTP/1.1 100 Continue\r\n\r\n")
                         .call("{}HEAD /b HTTP/1.1\r\n\r\n" + "GET /c HTTP/1.1\r\n\r\n".repeat(4))
                         .answer("HTTP/1.1 409 Conflict\r\n" + sized("{\"term\":2}"))

@@ -14,7 +14,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * A connection between two small programs that use the real library of an encoding. The expected
- * messages are the values that the programs were given to send.
+ * messages are the values that the programs were given to send. A few samples wrap the output of
+ * the library in a framing of their own.
  */
 record Sample(String name, JsonNode recording) {
     private static final List<String> FILES =
