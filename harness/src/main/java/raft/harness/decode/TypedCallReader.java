@@ -7,13 +7,25 @@ import raft.harness.decode.Decoded.Part;
 
 import tools.jackson.databind.JsonNode;
 
+import java.util.List;
+
 /**
  * Reads the NetworkTransport of hashicorp/raft. A request is a type byte and a MessagePack struct.
  * An answer is an error string and a struct, and answers come in the order of the requests.
  */
 final class TypedCallReader extends Reader {
     private static final String ENCODING = "MessagePack of hashicorp/raft";
-    private static final int LAST_TYPE = 4;
+
+    /** The names of the requests, by their first byte. */
+    private static final List<String> TYPES =
+            List.of(
+                    "AppendEntries",
+                    "RequestVote",
+                    "InstallSnapshot",
+                    "TimeoutNow",
+                    "RequestPreVote");
+
+    private static final int LAST_TYPE = TYPES.size() - 1;
 
     /** The type of request that is followed by as many raw bytes as its field Size says. */
     private static final int TYPE_WITH_DATA = 2;
@@ -69,8 +81,9 @@ final class TypedCallReader extends Reader {
         boolean isKnown = body.has("ProtocolVersion") || (start == 1 && body.has("Term"));
         Unreadable.unless(exchange > 0 || isKnown, "it is not hashicorp/raft");
         link.hasTypedCalls = true;
-        link.opened(exchange, "rpc" + type);
-        Decoded message = Decoded.of(body, ENCODING).inCall("rpc" + type, Part.REQUEST, exchange++);
+        link.opened(exchange, TYPES.get(type));
+        Decoded message =
+                Decoded.of(body, ENCODING).inCall(TYPES.get(type), Part.REQUEST, exchange++);
         rawBytes = type == TYPE_WITH_DATA ? body.path("Size").longValue() : 0;
         Unreadable.unless(rawBytes >= 0, "a size is negative");
         return message;
