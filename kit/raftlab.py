@@ -9,6 +9,7 @@
     def status(node): ...                # optional; returns {"role": "leader", ...}
     def members(node): ...               # optional, with add_member(node, other) and remove_member(node, other)
     def transfer_leader(node, other): ...  # optional
+    def decode(data): ...                # optional; returns the first message between nodes and its length, or None for "more, please"
 
     raftlab.serve()
 
@@ -234,6 +235,17 @@ def _answer(function: Callable[..., Any], node: Node, request: dict[str, Any], t
         return {**_error(_MAY_HAVE_HAPPENED, words), "try_another": isinstance(error, LeadershipLost) or is_refused(error)}
 
 
+def _decoded(decode: Callable[[bytes], Any], text: str) -> dict[str, Any]:
+    import binascii
+    data = binascii.a2b_base64(text)
+    try:
+        first = decode(data)
+        message, length = (None, 0) if first is None else first if isinstance(first, tuple) else (first, len(data))
+    except Exception as error:
+        return _error(_NOT_SUPPORTED, f"{type(error).__name__}: {error}")
+    return {"type": "decode_ok", "message": message, "length": length}
+
+
 def serve(**functions: Any) -> None:
     """Answers the lab's requests with these functions, or else with those of the main program."""
     known = functions or vars(sys.modules["__main__"])
@@ -249,7 +261,10 @@ def serve(**functions: Any) -> None:
             node = Node(request)
             answer: dict[str, Any] = {"type": "init_ok", "kit": True, "rejoins_empty": known.get("REJOINS_EMPTY") is True,
                                       "operations": [name for name in _OPERATIONS if callable(known.get(name))],
+                                      "decodes": callable(known.get("decode")),
                                       "admin": [name for name in _ADMIN if callable(known.get(name))]}
+        elif request["type"] == "decode" and callable(known.get("decode")):
+            answer = _decoded(known["decode"], request["bytes"])
         elif callable(known.get(request["type"])):
             answer = _answer(known[request["type"]], node, request, traffic)
             if node._raw:

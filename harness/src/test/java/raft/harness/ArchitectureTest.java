@@ -37,11 +37,11 @@ final class ArchitectureTest {
                 "protocol | checker.history faults workload cluster system base client",
                 "etcd | checker.history faults cluster system",
                 "zookeeper | faults cluster system",
-                "program | checker.history cluster system judge",
+                "program | checker.history cluster system judge decode",
                 "compose | cluster program system",
                 "launcher | faults",
-                "netns | cluster faults system host launcher program",
-                "host | checker.history faults cluster system protocol base client launcher",
+                "netns | cluster faults system host launcher program judge",
+                "host | checker.history faults cluster system protocol base client launcher judge",
                 "docker.engine | checker.history faults cluster system protocol base client host"
                         + " launcher",
                 "docker | faults cluster system protocol base client docker.engine host",
@@ -49,6 +49,7 @@ final class ArchitectureTest {
                 "coverage | judge",
                 "links | faults plan",
                 "messages | cluster judge plan program",
+                "wire | cluster decode faults host judge messages",
                 "bin | checker.history cluster coverage docker.engine faults host judge launcher"
                         + " links messages plan program sim",
                 "course | bin judge plan program sim",
@@ -56,7 +57,7 @@ final class ArchitectureTest {
                         + " plan report earlier",
                 "follow | checker.history cluster system host run report",
                 "subject | faults workload host netns cluster system protocol judge run follow"
-                        + " compose program docker docker.engine plan sim bin",
+                        + " compose program docker docker.engine plan sim bin decode messages wire",
                 "report | checker.history checker.model checker.txn checker judge faults earlier",
                 "earlier | judge",
                 "serve | report",

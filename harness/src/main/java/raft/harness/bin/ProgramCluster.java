@@ -13,10 +13,12 @@ import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultKind;
 import raft.harness.judge.Hard;
 import raft.harness.judge.Judgment;
+import raft.harness.judge.Overheard;
 import raft.harness.judge.RaftRules;
 import raft.harness.judge.Rules;
 import raft.harness.judge.SelfChecking;
 import raft.harness.messages.MessageLog;
+import raft.harness.messages.Names;
 import raft.harness.messages.Observer;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
@@ -47,7 +49,7 @@ import java.util.function.Consumer;
  * <p>All future events wait in one agenda. The subclasses define the time: {@link RealTimeCluster}
  * uses the real clock, {@link StepCluster} jumps from event to event.
  */
-abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
+abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Overheard.Source {
     /** Limit for what a node prints on standard error, so that it cannot fill the disk. */
     private static final long LOG_BYTES_MAX = 1 << 30;
 
@@ -91,7 +93,12 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
             nodes.add(node);
             nodesByName.put(name, node);
         }
-        this.observer = new Observer(nodes, settings.abilities().disk(), this::elected);
+        this.observer =
+                new Observer(
+                        nodes,
+                        settings.abilities().disk(),
+                        Names.find(settings.program().folders()),
+                        this::elected);
         this.clients = new ClientRequests(this, messages);
         this.network = new ProgramNetwork(this, clients, messages);
     }
@@ -199,6 +206,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     @Override
     public void inject(ActiveFault fault) {
         isObserved = true;
+        observer.endCalm();
+
         plan(nowNanos(), new Event.Change(new Event.FaultChange(fault, true)));
     }
 
@@ -328,6 +337,11 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking {
     }
 
     // ---- Observations ----
+
+    @Override
+    public @Nullable Overheard overheard() {
+        return observer.overheard();
+    }
 
     /** Tells the harness at once, so that a fault can hit the leader's first messages. */
     private void elected() {

@@ -189,7 +189,7 @@ final class ProgramNetwork {
         staysQuiet = true;
     }
 
-    private boolean isQuiet() {
+    boolean isQuiet() {
         return staysQuiet || bareCount > 0;
     }
 

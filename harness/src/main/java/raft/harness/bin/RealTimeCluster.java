@@ -347,7 +347,7 @@ public final class RealTimeCluster extends ProgramCluster {
     void give(ProgramNode node, Message message) {
         Life life = lives.get(node.number());
         if (life != null) {
-            observer.received(node, message);
+            observer.received(message);
             life.unansweredCount++;
             if (!message.from().equals(node.name())) {
                 life.linesThisSecond++;

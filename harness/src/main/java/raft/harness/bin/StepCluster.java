@@ -140,8 +140,15 @@ public class StepCluster extends ProgramCluster implements Steppable {
             seat(node).held.addLast(new Event.Delivery(node, message, observer.electionCount()));
             return;
         }
+        if (isWorthRestart(node, message)) {
+            kill(node);
+            start(node);
+            if (!node.ready) {
+                return;
+            }
+        }
         Seat seat = seat(node);
-        observer.received(node, message);
+        observer.received(message);
         node.state().handles(message);
         long now = nowNanos / MILLI;
         StepRules.Before before = StepRules.before(node, seat.wakeMillis, observer.writtenCount());
@@ -151,6 +158,19 @@ public class StepCluster extends ProgramCluster implements Steppable {
             stepRules.stepped(
                     node, before, received, seat.wakeMillis, observer.writtenCount(), now);
         }
+    }
+
+    /**
+     * Returns whether to restart a voter just before a second candidate asks it. If a program does
+     * not report its state, only that shows whether it saved its vote, and planned kills almost
+     * never hit the moment. A run without kills gets none here either.
+     */
+    private boolean isWorthRestart(ProgramNode node, Message message) {
+        return settings.abilities().disk()
+                && node.killCount == 0
+                && observer.asksForSecondVote(message)
+                && !network.isQuiet()
+                && nodes.stream().anyMatch(one -> one.life() > 1);
     }
 
     private void take(ProgramNode node, StepNode.Answer answer) {

@@ -59,7 +59,7 @@ public final class DockerCluster extends HostCluster {
             Images.Ready images = Images.ensure(engine, options.system().image(), progress);
             containers = new Containers(engine, options, equipment.needs(), images, runFolder);
             try (var _ = new SlowStep("starting the containers", progress)) {
-                containers.start();
+                containers.start(equipment.eavesdropper());
             }
             DockerCluster cluster = new DockerCluster(containers, options, equipment, forwarding);
             cluster.awaitStart(progress);
@@ -67,6 +67,8 @@ public final class DockerCluster extends HostCluster {
         } catch (IOException | RuntimeException e) {
             // Clear the interrupt flag, or it would abort the cleanup too.
             boolean interrupted = Thread.interrupted();
+            equipment.eavesdropper().close();
+
             if (containers != null) {
                 containers.close();
             } else {

@@ -31,6 +31,11 @@ public final class CutRules {
 
     private CutRules() {}
 
+    /** Returns whether datagrams to a port are the lab's own. */
+    public static boolean isProbePort(int port) {
+        return port == PROBE_PORT || port == PacketRules.PROBE_PORT;
+    }
+
     /** How many probes of one peer the receiver counted. */
     record Count(long arrived, long passed) {}
 

@@ -9,12 +9,20 @@ import raft.harness.faults.Needs;
  *     wrote
  * @param shutdownMillis how long a node may take to end after SIGTERM
  */
-public record Equipment(Needs needs, String files, long shutdownMillis) {
+public record Equipment(Needs needs, String files, long shutdownMillis, Eavesdropper eavesdropper) {
     public static final long SHUTDOWN_MILLIS = 10_000;
 
     public static final Equipment NONE = new Equipment(Needs.NONE, "");
 
     public Equipment(Needs needs, String files) {
         this(needs, files, SHUTDOWN_MILLIS);
+    }
+
+    public Equipment(Needs needs, String files, long shutdownMillis) {
+        this(needs, files, shutdownMillis, Eavesdropper.NONE);
+    }
+
+    public Equipment with(Eavesdropper other) {
+        return new Equipment(needs, files, shutdownMillis, other);
     }
 }

@@ -14,6 +14,8 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
+import raft.harness.judge.Overheard;
+import raft.harness.protocol.ProtocolSystem;
 import raft.harness.protocol.StatusProbe;
 import raft.harness.system.SystemClients;
 import raft.harness.system.SystemUnderTest;
@@ -37,7 +39,7 @@ import java.util.function.Consumer;
  * <p>Methods that start an operation or a fault return at once; the results arrive through {@link
  * #poll}. Any thread, such as a shutdown hook, may call {@link #close} at any time.
  */
-public abstract class HostCluster extends ObservedCluster {
+public abstract class HostCluster extends ObservedCluster implements Overheard.Source {
     /** How often the ports of a node are looked at while it does not answer. */
     private static final long LISTENERS_MILLIS = 3_000;
 
@@ -76,6 +78,8 @@ public abstract class HostCluster extends ObservedCluster {
     private final List<String> names;
     private final List<String> spares;
     private final Injector injector;
+    private final Eavesdropper eavesdropper;
+
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Takes over hosts whose nodes have been started. Call {@link #awaitStart} next. */
@@ -123,7 +127,8 @@ public abstract class HostCluster extends ObservedCluster {
     private HostCluster(
             Hosts hosts, Settings settings, @Nullable Forwarding forwarding, StatusProbe statuses)
             throws IOException {
-        super(statuses);
+        super(new OverheardNodes(statuses, settings.equipment.eavesdropper()));
+        this.eavesdropper = settings.equipment.eavesdropper();
         this.hosts = hosts;
         this.forwarding = forwarding;
         this.settings = settings;
@@ -150,6 +155,8 @@ public abstract class HostCluster extends ObservedCluster {
         try (var _ = new SlowStep("waiting until every node answers", progress)) {
             awaitNodes(settings.startupTimeoutMillis, progress);
             flushDisks();
+            eavesdropper.catchUp();
+
         } catch (IOException | RuntimeException e) {
             closeClients();
             throw e;
@@ -306,12 +313,16 @@ public abstract class HostCluster extends ObservedCluster {
 
     @Override
     public void inject(ActiveFault fault) {
+        eavesdropper.injects(fault.id(), fault.action());
         report(fault.id(), true, injector.inject(fault));
     }
 
     @Override
     public void heal(ActiveFault fault) {
-        report(fault.id(), false, injector.heal(fault));
+        report(
+                fault.id(),
+                false,
+                injector.heal(fault).whenComplete((_, _) -> eavesdropper.healed(fault.id())));
     }
 
     private void report(long fault, boolean injected, CompletableFuture<FaultOutcome> outcome) {
@@ -348,7 +359,17 @@ public abstract class HostCluster extends ObservedCluster {
 
     @Override
     public String whyNoLeader() {
-        return system.whyNoLeader();
+        return eavesdropper.showsRoles() ? "" : system.whyNoLeader();
+    }
+
+    @Override
+    public @Nullable Overheard overheard() {
+        return eavesdropper.overheard();
+    }
+
+    @Override
+    public boolean derivesTransitions() {
+        return !system.reportsRaftState() && !(system instanceof ProtocolSystem);
     }
 
     @Override
@@ -383,6 +404,7 @@ public abstract class HostCluster extends ObservedCluster {
     }
 
     private void closeClients() {
+        eavesdropper.close();
         clients.close();
         if (forwarding != null) {
             forwarding.close();

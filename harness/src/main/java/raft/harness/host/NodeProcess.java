@@ -45,6 +45,8 @@ final class NodeProcess {
 
     private final NodeControl control;
     private final NodeHost host;
+    private final Eavesdropper eavesdropper;
+
     private final StatusProbe statuses;
     private final long startupMillis;
     private final int shutdownSeconds;
@@ -93,6 +95,8 @@ final class NodeProcess {
         this.isEndangered = isEndangered;
         this.control = host.process();
         this.host = host;
+        this.eavesdropper = settings.equipment().eavesdropper();
+
         this.statuses = statuses;
         this.startupMillis = settings.startupTimeoutMillis();
         this.shutdownSeconds =
@@ -546,6 +550,7 @@ final class NodeProcess {
             provokedFrom = -1;
         }
         logBytesAtStart = control.outputBytes(false);
+        eavesdropper.beforeStart(host.node());
         control.start();
         accounted = false;
         // The new process is not paused, even if the old one was.

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * One long-lived bash on a node's host.
@@ -24,6 +25,10 @@ public abstract class Shell implements AutoCloseable {
     // Guarded by `turn`.
     private long commandCount;
     private boolean broken;
+
+    private record Successor(Consumer<byte[]> reader, Runnable onEnd) {}
+
+    private volatile @Nullable Successor successor;
 
     /**
      * @param place names the host in messages
@@ -126,7 +131,30 @@ public abstract class Shell implements AutoCloseable {
         return new Answer(status, text.substring(0, at));
     }
 
+    /**
+     * Replaces the shell by a program that keeps running. Afterwards only {@link #ask} and {@link
+     * #close} may be called.
+     *
+     * @param reader gets the program's standard output
+     */
+    public final void become(String command, Consumer<byte[]> reader, Runnable onEnd)
+            throws IOException {
+        successor = new Successor(reader, onEnd);
+        send("exec " + command + " 2>/dev/null\n");
+    }
+
+    /** Sends one byte to the program that has replaced the shell. */
+    public final void ask() throws IOException {
+        send("\n");
+    }
+
     protected final void received(byte[] bytes) {
+        Successor program = successor;
+        if (program != null) {
+            program.reader.accept(bytes);
+            return;
+        }
+
         synchronized (output) {
             output.write(bytes, 0, bytes.length);
             output.notifyAll();
@@ -134,6 +162,11 @@ public abstract class Shell implements AutoCloseable {
     }
 
     protected final void ended() {
+        Successor program = successor;
+        if (program != null) {
+            program.onEnd.run();
+        }
+
         synchronized (output) {
             ended = true;
             output.notifyAll();

@@ -65,6 +65,16 @@ final class KnownLog {
         }
     }
 
+    /** Forgets old entries, but keeps at least this many. */
+    void keepNewest(int count) {
+        if (lines.size() > 2 * count) {
+            List<LogLine> old = lines.subList(0, lines.size() - count);
+            before += old.size();
+            beforeTerm = old.getLast().term();
+            old.clear();
+        }
+    }
+
     void add(LogLine line) {
         lines.add(line);
     }

@@ -16,16 +16,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
 /**
  * The Raft state of a node, as far as the lab knows it. Either the program reports the state in its
  * {@code step} messages (docs/programs.md), or the lab derives it from the messages between nodes.
- * Deriving works only with the message names of Maelstrom's Raft guide.
  */
 public final class NodeState {
     private static final int TRANSITIONS_MAX = 10_000;
+    private static final int DERIVED_ENTRIES_MAX = 10_000;
 
     private final String node;
     private final RaftRules rules;
@@ -186,7 +187,11 @@ public final class NodeState {
                 long covered = Math.max(snapshot, Math.min(log.firstIndex() - 1, newCommit));
                 from = Math.max(from, covered + 1);
             }
-            log(from, change.path("entries").values(), millis);
+            List<LogLine> added = new ArrayList<>();
+            for (JsonNode entry : change.path("entries")) {
+                added.add(LogLine.of(from + added.size(), entry));
+            }
+            log(from, added, millis);
         }
         if (knowsLog) {
             truncated(lastBefore, millis);
@@ -207,28 +212,42 @@ public final class NodeState {
         }
     }
 
+    /** Returns the highest index that the node is known to have committed or compacted. */
+    long compactable() {
+        return Math.max(commit, snapshot);
+    }
+
     /** Updates the state from a message that this node sent. */
-    void sent(Message message, long millis) {
-        JsonNode body = message.body();
-        long said = body.path("term").asLong(-1);
-        if (reports || !RaftMessages.isKnown(message) || said < term) {
+    void sent(Said said) {
+        if (reports || said.kind == Kind.PRE_VOTE || said.term < term) {
             return;
         }
-        boolean isNewTerm = said > term;
-        term(said, millis);
-        switch (message.type()) {
-            case "request_vote" -> role("candidate", millis);
-            case "append_entries" -> {
-                role("leader", millis);
-                if (body.has("prev_log_index")) {
-                    holds(body, millis);
-                }
-                commit(body.path("leader_commit").asLong(commit), millis);
+        long millis = said.millis;
+        boolean isNewTerm = said.term > term;
+        switch (said.kind) {
+            case VOTE_REQUEST -> {
+                term(said.term, millis);
+                // A request may leave after the election is decided.
+                role(isNewTerm || role.isEmpty() ? "candidate" : role, millis);
             }
-            default -> {
+            case APPEND -> {
+                term(said.term, millis);
+                role("leader", millis);
+                if (said.prevIndex != Said.NONE) {
+                    holds(said, millis);
+                }
+                commit(Math.max(commit, said.commit), millis);
+            }
+            case VOTE_ANSWER, APPEND_ANSWER, SNAPSHOT_ANSWER -> {
+                term(said.term, millis);
                 // A rejection does not prove that the node is a follower: leaders and candidates
                 // also reject requests.
-                if (isNewTerm || role.isEmpty() || body.path("success").asBoolean(false)) {
+                if (isNewTerm || role.isEmpty() || said.isYes()) {
+                    role("follower", millis);
+                }
+            }
+            default -> {
+                if (isNewTerm && role.equals("leader")) {
                     role("follower", millis);
                 }
             }
@@ -249,50 +268,55 @@ public final class NodeState {
     }
 
     /** Records a vote that this node granted. */
-    void votedFor(String candidate, long millis) {
-        if (!reports) {
-            vote(candidate, millis);
+    void votedFor(Said request, long millis) {
+        if (!reports && request.term >= term) {
+            term(request.term, millis);
+            role("follower", millis);
+            vote(request.from.name, millis);
+        }
+    }
+
+    /** Records that this node accepted a message of a leader. */
+    void follows(Said request, long millis) {
+        if (!reports && request.term >= term) {
+            term(request.term, millis);
+            role("follower", millis);
+            leader = request.from.name;
+        }
+    }
+
+    /** Records an append that this node accepted. */
+    void accepted(Said request, long millis) {
+        follows(request, millis);
+        if (!reports && request.term == term) {
+            holds(request, millis);
+            commit(Math.max(commit, Math.min(request.commit, request.end())), millis);
         }
     }
 
     /**
-     * Records an append_entries request that this node accepted.
-     *
-     * @param sender the leader
-     * @param request the request's body, with prev_log_index, entries and leader_commit
+     * Records that this node has the entries of an append. As in Raft, only a conflict replaces
+     * entries, so a late request changes nothing.
      */
-    void accepted(String sender, JsonNode request, long millis) {
-        if (!reports) {
-            leader = sender;
-            long last = holds(request, millis);
-            commit(
-                    Math.max(commit, Math.min(request.path("leader_commit").asLong(commit), last)),
-                    millis);
-        }
-    }
-
-    /**
-     * Records that this node has the entries of an append_entries request. As in Raft, only a
-     * conflict replaces entries, so a late request changes nothing.
-     *
-     * @return the index of the request's last entry
-     */
-    private long holds(JsonNode request, long millis) {
-        JsonNode entries = request.path("entries");
-        long from = request.path("prev_log_index").asLong(0) + 1;
-        long first = log.firstIndex();
+    private void holds(Said request, long millis) {
+        long[] terms = request.entryTerms;
+        long from = request.prevIndex + 1;
         int same = 0;
-        while (same < entries.size()
-                && (from + same < first
-                        || termAt(from + same) == entries.path(same).path("term").asLong(0))) {
+        while (same < terms.length
+                && (from + same < log.firstIndex()
+                        || termAt(from + same) == Math.max(0, terms[same]))) {
             same++;
         }
-        if (same < entries.size()) {
+        if (same < terms.length) {
+            List<LogLine> added = new ArrayList<>();
+            for (int i = same; i < terms.length; i++) {
+                added.add(LogLine.of(from + i, Math.max(0, terms[i]), request.entries.get(i)));
+            }
             long lastBefore = lastIndex();
-            log(from + same, entries.valueStream().skip(same).toList(), millis);
+            log(from + same, added, millis);
             truncated(lastBefore, millis);
+            log.keepNewest(DERIVED_ENTRIES_MAX);
         }
-        return from - 1 + entries.size();
     }
 
     /**
@@ -360,16 +384,12 @@ public final class NodeState {
     }
 
     /** Replaces the log from this index on. */
-    private void log(long from, Iterable<JsonNode> entries, long millis) {
+    private void log(long from, List<LogLine> entries, long millis) {
         long replaced = termAt(from);
         hasOverwritten |=
-                replaced >= 0
-                        && entries.iterator().hasNext()
-                        && entries.iterator().next().path("term").asLong(replaced) != replaced;
+                replaced >= 0 && !entries.isEmpty() && entries.getFirst().term() != replaced;
         log.endBefore(from);
-        long index = from;
-        for (JsonNode entry : entries) {
-            LogLine added = LogLine.of(index++, entry);
+        for (LogLine added : entries) {
             log.add(added);
             long termBefore = termAt(added.index() - 1);
             if (reports && added.term() > 0 && added.term() < termBefore) {
@@ -404,15 +424,31 @@ public final class NodeState {
     }
 
     private void add(Transition change) {
-        String topic = change.topic();
+
         transitions.addLast(change);
-        // Derived commits and truncations may be inexact, so the rules check only reported ones.
-        if (reports || !(topic.equals("commit") || topic.equals("truncate"))) {
+        // A derived state is only for showing; RaftMessages judges the messages themselves.
+        if (reports) {
             rules.see(change);
         }
         if (transitions.size() > TRANSITIONS_MAX) {
             transitions.removeFirst();
         }
+    }
+
+    /** Returns the changes without single entries, and with only the newest commit of a series. */
+    public List<Transition> mainTransitionsAfter(long number) {
+        List<Transition> found = new ArrayList<>();
+        for (Transition change : transitionsAfter(number)) {
+            if (change.topic().equals("commit")
+                    && !found.isEmpty()
+                    && found.getLast().topic().equals("commit")) {
+                found.removeLast();
+            }
+            if (!change.topic().equals("log")) {
+                found.add(change);
+            }
+        }
+        return found;
     }
 
     List<Transition> transitionsAfter(long number) {
@@ -438,7 +474,7 @@ public final class NodeState {
                         .toList());
     }
 
-    NodeStatus status(boolean up) {
+    public NodeStatus status(boolean up) {
         if (!up) {
             return NodeStatus.unreachable(node);
         }

@@ -11,7 +11,7 @@ public class ObservedNode {
     /** Number of processes that the node has had. */
     int life;
 
-    protected ObservedNode(String name, int number, RaftRules rules) {
+    public ObservedNode(String name, int number, RaftRules rules) {
         this.name = name;
         this.number = number;
         this.state = new NodeState(name, rules);

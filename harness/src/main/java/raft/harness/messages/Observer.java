@@ -1,5 +1,7 @@
 package raft.harness.messages;
 
+import com.google.common.collect.MapMaker;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.LogWindow;
@@ -7,6 +9,7 @@ import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.judge.Hard;
 import raft.harness.judge.Judgment;
+import raft.harness.judge.Overheard;
 import raft.harness.program.Message;
 
 import java.util.ArrayList;
@@ -23,7 +26,13 @@ public final class Observer {
     private final List<ObservedNode> nodes;
     private final Runnable onElection;
     private final RaftMessages raftMessages;
+
+    /** The reading of each message that can still arrive. */
+    private final Map<Message, Said> underway =
+            new MapMaker().weakKeys().concurrencyLevel(1).makeMap();
+
     private final Traffic traffic;
+
     private final HardSituations hard = new HardSituations();
     private final Standstill standstill = new Standstill();
     private long writtenCount;
@@ -31,12 +40,21 @@ public final class Observer {
 
     /**
      * @param keepsState whether the program keeps its state on disk
+     * @param names what the program calls the parts of its messages
      * @param onElection called as soon as a node is seen to be a new leader
      */
-    public Observer(List<? extends ObservedNode> nodes, boolean keepsState, Runnable onElection) {
+    public Observer(
+            List<? extends ObservedNode> nodes,
+            boolean keepsState,
+            Names names,
+            Runnable onElection) {
         this.nodes = List.copyOf(nodes);
         this.onElection = onElection;
-        this.raftMessages = new RaftMessages(nodes.size(), keepsState);
+        this.raftMessages = new RaftMessages(names, true);
+        if (!keepsState) {
+            nodes.forEach(raftMessages::mayForget);
+        }
+
         this.traffic = new Traffic(nodes.size());
     }
 
@@ -44,7 +62,13 @@ public final class Observer {
 
     /** Reads a message between nodes when it is sent. Returns whether it breaks a rule of Raft. */
     public Judgment check(ObservedNode from, ObservedNode to, Message message, long millis) {
-        return raftMessages.sent(from, to, message, millis);
+        if (!from.equals(to)) {
+            Said said = new Said(from, to, from.life, "", message.body(), millis);
+            underway.put(message, said);
+            raftMessages.sent(said);
+        }
+        List<Judgment> broken = raftMessages.broken();
+        return broken.isEmpty() ? Judgment.VALID : broken.getFirst();
     }
 
     /**
@@ -91,8 +115,24 @@ public final class Observer {
     }
 
     /** Notes that a node's process gets a message of any sender. */
-    public void received(ObservedNode node, Message message) {
-        raftMessages.received(node, message);
+    public void received(Message message) {
+        Said said = underway.get(message);
+        if (said != null) {
+            raftMessages.arrived(said);
+        }
+    }
+
+    /** Notes that a fault begins. */
+    public void endCalm() {
+        raftMessages.endCalm();
+    }
+
+    /** Returns null if the programs report their own state, or send no messages. */
+    public @Nullable Overheard overheard() {
+        return nodes.stream().anyMatch(node -> node.state.reports())
+                        || raftMessages.understanding().messageCount() == 0
+                ? null
+                : raftMessages.overheard(List.of(), "");
     }
 
     /** Notes an answer to a client that is waiting for it. */
@@ -119,6 +159,19 @@ public final class Observer {
     }
 
     // ---- What is known ----
+
+    /**
+     * Returns whether a message asks for a vote that its receiver has given to another node. That
+     * is known only of programs that do not report their state.
+     */
+    public boolean asksForSecondVote(Message message) {
+        Said said = underway.get(message);
+        if (said == null || said.kind != Kind.VOTE_REQUEST || said.to.state.reports()) {
+            return false;
+        }
+        String vote = said.to.state.vote();
+        return said.to.state.term() == said.term && vote != null && !vote.equals(said.from.name);
+    }
 
     /** Returns how many leaders have been elected. */
     public long electionCount() {

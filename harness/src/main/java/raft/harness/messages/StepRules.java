@@ -33,7 +33,11 @@ public final class StepRules {
     private static final Set<String> TELL_TERMS =
             Set.of("append_entries", "append_entries_res", "request_vote_res");
 
+    private static final List<String> PRE_VOTE_FIELDS =
+            List.of("pre_vote", "prevote", "preVote", "pre", "is_pre_vote", "is_prevote");
+
     private final List<ObservedNode> nodes;
+
     private final RaftRules rules;
     private final @Nullable Chapter chapter;
 
@@ -91,7 +95,7 @@ public final class StepRules {
         if (!node.state.reports()) {
             return;
         }
-        if (received != null && !RaftMessages.isPreVote(received)) {
+        if (received != null && !isPreVote(received)) {
             heard(node, received, nowMillis);
             voted(node, before, received);
         }
@@ -120,6 +124,19 @@ public final class StepRules {
     }
 
     // ---- Terms and votes ----
+
+    /** Returns whether a message is one of the four that the course defines. */
+    private static boolean isOfCourse(Message message) {
+        return (TELL_TERMS.contains(message.type()) || message.type().equals("request_vote"))
+                && !isPreVote(message);
+    }
+
+    /** A pre-vote promises nothing, and its term may not have begun. */
+    private static boolean isPreVote(Message message) {
+        return message.type().startsWith("request_vote")
+                && PRE_VOTE_FIELDS.stream()
+                        .anyMatch(field -> message.body().path(field).asBoolean(false));
+    }
 
     private void heard(ObservedNode node, Message received, long nowMillis) {
         long term = received.body().path("term").asLong(-1);
@@ -209,7 +226,7 @@ public final class StepRules {
      * that the course does not define may be either, for example a snapshot.
      */
     private void postponed(ObservedNode node, Before before, Message received, long wakeMillis) {
-        if (!RaftMessages.isKnown(received) && !JsonOperations.REQUESTS.contains(received.type())) {
+        if (!isOfCourse(received) && !JsonOperations.REQUESTS.contains(received.type())) {
             return;
         }
         NodeState state = node.state;

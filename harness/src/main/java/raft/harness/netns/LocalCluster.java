@@ -41,7 +41,7 @@ public final class LocalCluster extends HostCluster {
                         new Settings(
                                 system, null, startupMillis, Presence.LISTENS, mode, equipment));
         cluster.awaitForwarding();
-        hosts.startNodes();
+        hosts.startNodes(equipment.eavesdropper());
         cluster.awaitStart(progress);
         return cluster;
     }

@@ -1,6 +1,7 @@
 package raft.harness.netns;
 
 import raft.harness.faults.Needs;
+import raft.harness.host.Eavesdropper;
 import raft.harness.host.Forwarding;
 import raft.harness.host.Hosts;
 import raft.harness.host.NodeHost;
@@ -193,7 +194,12 @@ public final class LocalHosts implements Hosts {
     }
 
     /** Starts the nodes' processes. */
-    void startNodes() {
+    void startNodes(Eavesdropper eavesdropper) {
+        eavesdropper.listen(
+                all.stream().collect(Collectors.toMap(NodeHost::node, NodeHost::address)),
+                node -> named(node).openShell(),
+                LocalDisk.TOOLS + "/tap");
+
         all.forEach(host -> host.process().start());
     }
 

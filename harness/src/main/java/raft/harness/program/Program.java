@@ -28,6 +28,16 @@ public record Program(List<String> command, List<String> launcher) {
         return new Program(command, Stream.concat(outer.stream(), launcher.stream()).toList());
     }
 
+    /** Returns the folders of the files that the command names, from the last to the first. */
+    public List<Path> folders() {
+        return command.reversed().stream()
+                .filter(word -> word.startsWith("/") && word.indexOf(0) < 0)
+                .map(Path::of)
+                .filter(Files::isRegularFile)
+                .map(Path::getParent)
+                .toList();
+    }
+
     /** Returns the whole command that starts the program. */
     List<String> launched() {
         return Stream.concat(launcher.stream(), command.stream()).toList();

@@ -8,6 +8,7 @@ import raft.harness.cluster.CountedTerms;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Offer;
+import raft.harness.decode.PrivateEncoding;
 import raft.harness.files.FileTools;
 import raft.harness.system.Operator;
 import raft.harness.system.SystemClients;
@@ -39,6 +40,7 @@ public final class UserClient {
     private volatile @Nullable ClientRouting writes;
 
     private final @Nullable LeaderQuestion leader;
+    private volatile @Nullable ClientDecoder decoder;
     private Path folder = Path.of("");
     private List<String> functions = List.of();
     private Consumer<String> remarks = _ -> {};
@@ -182,6 +184,10 @@ public final class UserClient {
             states = null;
             writes = null;
             asking.close();
+            ClientDecoder own = decoder;
+            if (own != null) {
+                own.close();
+            }
             programs.close();
         }
     }
@@ -221,6 +227,22 @@ public final class UserClient {
                 null,
                 "{\"role\":\"" + role + "\"}",
                 true);
+    }
+
+    /**
+     * Returns the client's decoder for private encodings. Closing the clients ends it.
+     *
+     * <p>It runs in the clients' network, if they have one.
+     */
+    public PrivateEncoding decoder() {
+        ClientDecoder own = new ClientDecoder(client.inside(launcher), folder.resolve("clients"));
+        decoder = own;
+        return own;
+    }
+
+    /** Returns whether the user has told the lab how to find the leader. */
+    public boolean isToldRoles() {
+        return states != null || leader != null;
     }
 
     public boolean reportsRaftState() {

@@ -142,7 +142,7 @@ public record Failure(Rule rule, String words, String node, long fromNanos, long
         NodeMessages messages =
                 NodeMessages.read(run.folder(), nodes, history, micros, problem -> {});
         List<String> lines = new ArrayList<>(messages.last(nodes, node, micros));
-        if (!lines.isEmpty()) {
+        if (!lines.isEmpty() && messages.aheadMicros() < NodeMessages.UTC_MICROS_MIN) {
             lines.add(
                     String.format(
                             Locale.ROOT,

@@ -124,6 +124,13 @@ record NodeLane(
         return lanes;
     }
 
+    /** Returns when a run began, in microseconds since 1970; Long.MIN_VALUE if it is unknown. */
+    static long beginUtcMicros(Path runFolder, String node) {
+        Reading reading = new Reading(runFolder, node, _ -> {});
+        reading.readStatuses();
+        return reading.beginUtcMicros.isEmpty() ? Long.MIN_VALUE : reading.begin();
+    }
+
     private static void lines(
             Path runFolder,
             String name,
@@ -186,7 +193,7 @@ record NodeLane(
             this.problems = problems;
         }
 
-        NodeLane lane(List<JsonNode> reported, long failureMicros) {
+        void readStatuses() {
             lines(
                     runFolder,
                     "nodes/" + id + "/status.jsonl",
@@ -194,6 +201,10 @@ record NodeLane(
                     problems,
                     this::status);
             beginUtcMicros.sort(Comparator.naturalOrder());
+        }
+
+        NodeLane lane(List<JsonNode> reported, long failureMicros) {
+            readStatuses();
             lines(
                     runFolder,
                     "nodes/" + id + "/clock.jsonl",

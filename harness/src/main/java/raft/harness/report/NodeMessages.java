@@ -34,6 +34,10 @@ record NodeMessages(
     static final String FILE = "messages.jsonl";
 
     private static final int COUNT_MAX = 30_000;
+
+    /** Captured messages have times since 1970, which are higher than this. */
+    static final long UTC_MICROS_MIN = 1_000_000_000_000_000L;
+
     private static final int LAST_PER_TYPE = 2;
     private static final int VALUE_LENGTH_MAX = 60;
     private static final int CONTENT_LENGTH_MAX = 160;
@@ -104,12 +108,20 @@ record NodeMessages(
                 long sent = micros(entry.path("sent"));
                 if (aheadMicros == Long.MIN_VALUE && from < 0 && to >= 0) {
                     aheadMicros = sent - firstRequestMicros(history);
+                } else if (aheadMicros == Long.MIN_VALUE && sent > UTC_MICROS_MIN && from >= 0) {
+                    aheadMicros = NodeLane.beginUtcMicros(runFolder, nodes.get(from));
+                    if (aheadMicros == Long.MIN_VALUE) {
+                        return NONE;
+                    }
                 }
-                if (from < 0 || to < 0 || aheadMicros == Long.MIN_VALUE) {
+                if (from < 0
+                        || to < 0
+                        || aheadMicros == Long.MIN_VALUE
+                        || (sent < aheadMicros && sent > UTC_MICROS_MIN)) {
                     continue;
                 }
                 JsonNode body = message.path("body");
-                String name = body.path("type").asString("");
+                String name = message.path("type").asString(body.path("type").asString(""));
                 Type type = new Type(name, Purpose.of(name, body));
                 if (!types.contains(type)) {
                     types.add(type);

@@ -9,6 +9,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.model.Isolation;
 import raft.checker.txn.Anomaly;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.Overheard;
 
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,8 @@ import java.util.Map;
  * @param stuckNodes if the cluster was stuck: which nodes stopped answering, and their last
  *     exceptions
  * @param selfTest if the self-test failed: its last events
+ * @param messages what the lab understood of the messages between nodes; null if it did not need to
+ *     read them
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Results(
@@ -79,7 +82,8 @@ public record Results(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> untestedFaults,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> stuckNodes,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> selfTest) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> selfTest,
+        Overheard.@Nullable Reading messages) {
 
     /** Returns the indexes of an explanation's events, or null if there is no explanation. */
     public static @Nullable List<Long> eventsOf(Verdict.@Nullable Explanation why) {

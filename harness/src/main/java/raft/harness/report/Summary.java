@@ -28,6 +28,9 @@ public final class Summary {
                     .filter(gate -> !gate.passed())
                     .forEach(gate -> lines.add("  NOT ENOUGH: " + gate.words()));
         }
+        if (results.messages() != null && results.operations() > 0) {
+            lines.add("  " + results.messages().words());
+        }
         results.warnings().forEach(warning -> lines.add("  WARNING: " + warning));
         if (!results.selfTest().isEmpty()) {
             lines.add("The last operations of the self-test:");

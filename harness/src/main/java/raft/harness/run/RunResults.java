@@ -12,6 +12,7 @@ import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
 import raft.harness.judge.Outage;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.Overheard;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.Silences;
@@ -42,6 +43,7 @@ final class RunResults {
             List<String> untestedFaults,
             List<String> warnings,
             List<String> selfTest,
+            Overheard.@Nullable Reading messages,
             double secondsToFirstOperation,
             double checkSeconds) {}
 
@@ -143,7 +145,8 @@ final class RunResults {
                         .flatMap(List::stream)
                         .toList(),
                 stuckNodes(),
-                run.selfTest);
+                run.selfTest,
+                run.messages);
     }
 
     private Map<String, Map<String, Long>> counts() {

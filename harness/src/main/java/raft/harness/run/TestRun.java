@@ -591,6 +591,7 @@ public final class TestRun {
                                                 record, work.settings.faults().choice(), choice),
                                         warnings,
                                         selfTest,
+                                        witness == null ? null : witness.reading(),
                                         secondsToFirstOperation,
                                         checkSeconds));
         keepRawAnswers(history, decision.checked());

@@ -8,11 +8,13 @@ import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.Overheard;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.SelfChecking;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,8 @@ public final class Witness implements AutoCloseable {
 
     /** Such a cluster checks Raft's rules itself, because it knows more than the nodes report. */
     private final @Nullable SelfChecking checked;
+
+    private Overheard.@Nullable Reading reading;
 
     public Witness(Cluster cluster, Path folder) throws IOException {
         this.cluster = cluster;
@@ -74,11 +78,39 @@ public final class Witness implements AutoCloseable {
                     Judgment.error(
                             "the nodes' state transitions could not be saved: " + e.getMessage()));
         }
-        found.addAll(checked == null ? reported : checked.brokenRules());
+        Overheard.Source listening = cluster instanceof Overheard.Source source ? source : null;
+        Overheard overheard = listening == null ? null : listening.overheard();
+        if (checked != null) {
+            found.addAll(checked.brokenRules());
+        } else {
+            found.addAll(overheard == null ? List.of() : overheard.broken());
+            found.addAll(
+                    listening != null && listening.derivesTransitions() ? List.of() : reported);
+        }
+        if (overheard != null) {
+            reading = overheard.reading();
+            saveDraft(overheard.draft(), found);
+        }
+
         cluster.hindrances()
                 .forEach(line -> found.addFirst(new Judgment(Outcome.ERROR, Rules.ROOM, line)));
         cluster.crashes().forEach(line -> found.add(Judgment.violation(Rules.CRASH, line)));
         return found;
+    }
+
+    private void saveDraft(String draft, List<Judgment> found) {
+        try {
+            if (!draft.isEmpty()) {
+                Files.writeString(folder.resolve(Overheard.DRAFT_FILE), draft);
+            }
+        } catch (IOException e) {
+            found.add(Judgment.error("the draft of names could not be saved: " + e.getMessage()));
+        }
+    }
+
+    /** Returns how well the messages between nodes were understood, after {@link #findings}. */
+    Overheard.@Nullable Reading reading() {
+        return reading;
     }
 
     /**

@@ -7,6 +7,7 @@ import raft.harness.docker.engine.DockerOptions;
 import raft.harness.docker.engine.FaultTools;
 import raft.harness.files.ShellWords;
 import raft.harness.host.Forwarding;
+import raft.harness.messages.Names;
 import raft.harness.netns.LocalCluster;
 import raft.harness.netns.LocalHosts;
 import raft.harness.netns.LocalNode;
@@ -63,8 +64,9 @@ final class Command implements Subject {
                             : workingFolder + " is not a folder; correct --workdir");
         }
         this.port = given;
-        // These two show mistakes before anything starts.
+        // These show mistakes before anything starts.
         var _ = client();
+        var _ = Names.find(List.of(workingFolder));
         var _ = localNodes(List.of("n1"));
     }
 
@@ -160,7 +162,7 @@ final class Command implements Subject {
             return DockerCluster.start(
                     DockerOptions.ofSystem(setup.runId(), nodes.size(), services)
                             .withStartupTimeout(startupMillis),
-                    choice.nodes().equipment(setup),
+                    Wiretaps.equipment(choice, setup, user, workingFolder),
                     mode,
                     setup.folder(),
                     setup.progress());
@@ -186,7 +188,7 @@ final class Command implements Subject {
                     new ClientSystem(system(), user),
                     mode,
                     startupMillis,
-                    choice.nodes().equipment(setup),
+                    Wiretaps.equipment(choice, setup, user, workingFolder),
                     setup.progress());
         } catch (IOException | RuntimeException e) {
             hosts.close();

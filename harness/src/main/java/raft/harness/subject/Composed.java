@@ -2,6 +2,7 @@ package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
 import raft.harness.compose.ComposedSystem;
+import raft.harness.docker.DockerCluster;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.files.ShellWords;
 import raft.harness.follow.FollowedCluster;
@@ -12,10 +13,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** The services of a Compose file, with the user's client program. */
 final class Composed extends InContainers {
     private final Path file;
+    private final UserClient user;
     private final ComposedSystem services;
 
     Composed(Choice choice, Path file, Installation lab) throws IOException {
@@ -25,7 +28,7 @@ final class Composed extends InContainers {
         if (port != null && !port.matches("[0-9]{1,9}")) {
             throw new IOException("with --compose, --port takes a number, not '" + port + "'");
         }
-        UserClient user =
+        this.user =
                 new UserClient(
                         choice.client().find("--compose", lab), choice.client().leader(), false);
         this.services =
@@ -59,7 +62,13 @@ final class Composed extends InContainers {
     @Override
     public Cluster start(Setup setup) throws IOException {
         services.record(setup.folder(), setup.functions(), setup.progress());
-        return start(services, setup);
+        Path project = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        return DockerCluster.start(
+                options(services, setup),
+                Wiretaps.equipment(choice(), setup, user, project),
+                null,
+                setup.folder(),
+                setup.progress());
     }
 
     @Override

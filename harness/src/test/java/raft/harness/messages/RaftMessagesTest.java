@@ -4,334 +4,427 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-import raft.harness.judge.RaftRules;
-import raft.harness.program.Message;
-
-import tools.jackson.databind.node.ObjectNode;
-
+/** Each test begins after {@link Scene#calm}: n1 leads term 1, and three entries are committed. */
 class RaftMessagesTest {
-    private final RaftMessages messages = new RaftMessages(5, false);
-    private final ObservedNode leader = new ObservedNode("n1", 0, new RaftRules());
-    private final ObservedNode follower = new ObservedNode("n2", 1, new RaftRules());
-    private final ObservedNode other = new ObservedNode("n3", 2, new RaftRules());
+    private final Scene scene = Scene.calm(true);
 
-    private String say(ObservedNode from, ObservedNode to, String body) {
-        var tree = (ObjectNode) Message.JSON.readTree(body.replace('\'', '"'));
-        return messages.sent(from, to, Message.of(from.name, to.name, tree), 0).words();
+    private void assertBroken(String... findings) {
+        assertThat(scene.broken()).containsExactly(findings);
     }
 
-    private void append(int id, int term, int before, int count) {
-        String entry = "{'term':" + term + ",'op':{'type':'write','key':1,'value':2}}";
-        String entries = String.join(",", java.util.Collections.nCopies(count, entry));
-        String broken =
-                say(
-                        leader,
-                        follower,
-                        "{'type':'append_entries','msg_id':%d,'term':%d,'prev_log_index':%d,"
-                                        .formatted(id, term, before)
-                                + "'entries':["
-                                + entries
-                                + "],'leader_commit':0}");
-        assertThat(broken).isEmpty();
+    /** Lets n2 alone acknowledge the entries 4 to 7. */
+    private void acknowledgeSeven() {
+        scene.accept(scene.append(1, 2, 1, 3, 1, 4, 3));
     }
 
-    private String answer(int id, int term, boolean success) {
-        return say(
-                follower,
-                leader,
-                "{'type':'append_entries_res','in_reply_to':%d,'term':%d,'success':%b}"
-                        .formatted(id, term, success));
-    }
-
-    private String candidate(int term, int last) {
-        return say(
-                follower,
-                leader,
-                "{'type':'request_vote','msg_id':9,'term':%d,'last_log_index':%d}"
-                        .formatted(term, last));
+    @Test
+    void theCalmClusterTurnsAllRulesOn() {
+        assertThat(scene.reading())
+                .endsWith("checked one leader per term, votes, logs, candidates' logs, commits");
+        assertBroken();
     }
 
     @Test
     void rolesTermsAndLogsAreReadFromTheMessages() {
-        append(1, 3, 0, 2);
-        assertThat(answer(1, 3, true)).isEmpty();
+        scene.accept(
+                scene.say(
+                        1,
+                        2,
+                        "{'type':'append_entries','term':1,'prev_log_index':3,'entries':[{'term':1,'op':{'type':'write','key':1,'value':2}}]}"));
+        scene.reject(scene.append(3, 1, 0, 0, 0, 0, 0));
 
-        assertThat(leader.state.role()).isEqualTo("leader");
-        assertThat(follower.state.role()).isEqualTo("follower");
-        assertThat(follower.state.term()).isEqualTo(3);
-        assertThat(follower.state.leader()).isEqualTo("n1");
-        assertThat(follower.state.window(1, 10).entries())
+        assertThat(scene.node(1).state.role()).isEqualTo("leader");
+        NodeState follower = scene.node(2).state;
+        assertThat(follower.role()).isEqualTo("follower");
+        assertThat(follower.term()).isEqualTo(1);
+        assertThat(follower.leader()).isEqualTo("n1");
+        assertThat(follower.window(4, 10).entries())
                 .extracting("summary")
-                .containsExactly("write 1 2", "write 1 2");
+                .containsExactly("write 1 2");
+
+        scene.say(1, 3, "{'type':'request_vote_res','term':4,'vote_granted':false}");
+        assertThat(scene.node(1).state.role()).isEqualTo("follower");
+    }
+
+    // ---- Elections ----
+
+    @Test
+    void twoLeadersOfATermAreNamed() {
+        scene.append(2, 3, 1, 3, 1, 0, 3);
+
+        assertThat(scene.broken())
+                .contains("one leader per term (§5.2): n1 and n2 both led term 1");
     }
 
     @Test
-    void aFollowerThatLostAnAcknowledgedEntryIsNamed() {
-        append(1, 3, 0, 7);
-        assertThat(answer(1, 3, true)).isEmpty();
-        append(2, 3, 7, 0);
+    void aSecondVoteIsNamedWithItsMessagesAlsoAfterAKill() {
+        scene.elect(2, 2, 3, 1, 3, 3);
+        assertBroken();
+        scene.restart(3);
+        scene.elect(4, 2, 3, 1, 3);
 
-        assertThat(answer(2, 3, false))
+        assertThat(scene.messages.broken().getFirst().words())
                 .isEqualTo(
-                        "acknowledged entries are kept (§5.3): n2 had acknowledged index 7 in term"
-                                + " 3, but now says that it does not have index 7");
-        append(3, 3, 2, 3);
-        assertThat(answer(3, 3, true)).isEmpty();
-        assertThat(candidate(4, 5))
-                .endsWith(
-                        "index 7 in term 3, but now its log ends at index 5, after it accepted an"
-                                + " older append_entries that ends at index 5");
-        assertThat(candidate(4, 7)).isEmpty();
+"""
+one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted for n4
+  n2 to n3: {term: 2, lastLogIndex: 3, lastLogTerm: 1}
+  n3 to n2: {term: 2, voteGranted: true}
+  n4 to n3: {term: 2, lastLogIndex: 3, lastLogTerm: 1}
+  n3 to n4: {term: 2, voteGranted: true}\
+""");
     }
 
     @Test
-    void aLeaderThatSendsTheTermOfAnotherEntryIsNamed() {
-        append(1, 3, 0, 7);
-        assertThat(answer(1, 3, true)).isEmpty();
-        say(
-                leader,
-                follower,
-                "{'type':'append_entries','msg_id':2,'term':3,'prev_log_index':7,"
-                        + "'prev_log_term':2,'entries':[]}");
+    void aNodeWithADamagedDiskIsReleasedAtItsRestart() {
+        acknowledgeSeven();
+        scene.elect(3, 2, 7, 1, 2);
+        scene.messages.damaged(scene.node(2));
+        scene.restart(2);
+        scene.elect(4, 2, 3, 1, 2);
+        scene.ask(2, 1, 1, 0, 0);
 
-        assertThat(answer(2, 3, false))
-                .isEqualTo(
-                        "log matching (§5.3): n2 acknowledged an entry of term 3 at index 7, but"
-                                + " its leader n1 then sent prev_log_term 2 for this index");
-    }
-
-    /**
-     * The lab itself delivers delayed duplicates. They must not shrink the log that the lab shows
-     * for a node.
-     */
-    @Test
-    void aDelayedDuplicateIsNamedAsTheCauseOfALostEntry() {
-        append(1, 3, 0, 2);
-        assertThat(answer(1, 3, true)).isEmpty();
-        append(2, 3, 2, 3);
-        assertThat(answer(2, 3, true)).isEmpty();
-
-        assertThat(answer(1, 3, true)).isEmpty();
-
-        assertThat(follower.state.lastIndex()).isEqualTo(5);
-        append(3, 3, 5, 0);
-        assertThat(answer(3, 3, false))
-                .endsWith(
-                        "but now says that it does not have index 5, after it accepted an older"
-                                + " append_entries that ends at index 2");
+        assertBroken();
     }
 
     @Test
-    void aHeartbeatAcknowledgesNoEntries() {
-        append(1, 3, 7, 0);
-        assertThat(answer(1, 3, true)).isEmpty();
+    void aLeaderNeedsDifferentVotersWhoseVotesArrived() {
+        scene.elect(2, 2, 3, 1, 3, 3);
+        scene.lose(scene.answer(scene.ask(2, 4, 2, 3, 1), "{'term':2,'voteGranted':true}"));
+        scene.append(2, 3, 2, 3, 1, 0, 3);
 
-        assertThat(candidate(4, 2)).isEmpty();
+        assertBroken(
+                "election (§5.2): n2 leads term 2 with the votes of only 2 of 5 nodes: its own, and"
+                        + " that of n3");
     }
 
     @Test
-    void otherFieldsUnderTheSameMessageNamesProveNothing() {
-        say(leader, follower, "{'type':'append_entries','msg_id':1,'term':3,'entries':[{},{}]}");
-        say(follower, leader, "{'type':'append_entries_res','in_reply_to':1,'success':true}");
-        say(leader, follower, "{'type':'append_entries','msg_id':2,'term':3,'entries':[]}");
+    void aLeaderCannotCountAVoteThatItGaveAway() {
+        scene.elect(3, 2, 3, 1, 2);
+        scene.elect(2, 2, 3, 1, 4, 5);
+        scene.append(2, 4, 2, 3, 1, 0, 3);
 
-        assertThat(answer(2, 3, false)).isEmpty();
-        assertThat(candidate(4, 0)).isEmpty();
+        assertBroken(
+                "one vote per term (§5.2): n2 voted for n3 in term 2, but leads that term with its"
+                        + " own vote");
     }
 
     @Test
-    void aLeaderOfANewerTermMayReplaceEntries() {
-        append(1, 3, 0, 7);
-        assertThat(answer(1, 3, true)).isEmpty();
-        append(2, 4, 5, 1);
+    void aMissedPacketEndsTheCountingOfMajorities() {
+        scene.messages.missed("a packet was lost");
+        scene.append(2, 3, 2, 3, 1, 1, 4);
 
-        assertThat(candidate(5, 6)).isEmpty();
-        assertThat(answer(2, 4, true)).isEmpty();
-        assertThat(candidate(5, 6)).isEmpty();
+        assertBroken();
+        assertThat(scene.reading()).endsWith("because a packet was lost");
     }
 
     @Test
-    void reorderedAnswersBreakNoRule() {
-        append(1, 3, 7, 0);
-        append(2, 3, 0, 7);
-        assertThat(answer(2, 3, true)).isEmpty();
+    void aChangeOfMembersEndsTheCountingOfMajorities() {
+        scene.say(1, 2, "{'term':1,'prevLogIndex':3,'entries':[{'term':1,'type':'ConfChange'}]}");
+        scene.append(2, 3, 2, 4, 1, 1, 5);
 
-        assertThat(answer(1, 3, false)).isEmpty();
+        assertBroken();
     }
 
     @Test
-    void aSecondVoteInATermIsNamedAlsoAfterAKillIfTheProgramKeepsItsState() {
-        String vote = "{'type':'request_vote_res','term':3,'vote_granted':true}";
-        assertThat(say(follower, leader, vote)).isEmpty();
-        assertThat(say(follower, leader, vote)).isEmpty();
-        assertThat(say(follower, other, vote))
-                .isEqualTo(
-                        "one vote per term (§5.2): n2 voted for n1 in term 3, and then voted for"
-                                + " n3");
-        follower.life++;
-        assertThat(say(follower, leader, vote)).isEmpty();
+    void aTermThatGoesBackIsNamed() {
+        scene.elect(3, 5, 3, 1, 2);
+        scene.restart(2);
+        scene.accept(scene.append(1, 2, 1, 3, 1, 1, 3));
 
-        RaftMessages keeping = new RaftMessages(5, true);
-        Message granted =
-                Message.of("n2", "n1", (ObjectNode) Message.JSON.readTree(vote.replace('\'', '"')));
-        assertThat(keeping.sent(follower, leader, granted, 0).words()).isEmpty();
-        follower.life++;
-        assertThat(keeping.sent(follower, other, granted, 0).words())
-                .endsWith("n2 voted for n1 in term 3, was killed, and then voted for n3");
-    }
-
-    /** Delivers one entry of term 3 in a request without a msg_id. */
-    private void deliver(int before) {
-        String body =
-                "{'type':'append_entries','term':3,'prev_log_index':%d,'entries':[{'term':3}]}"
-                        .formatted(before);
-        assertThat(say(leader, follower, body)).isEmpty();
-        var tree = (ObjectNode) Message.JSON.readTree(body.replace('\'', '"'));
-        messages.received(follower, Message.of(leader.name, follower.name, tree));
-    }
-
-    private String answer(boolean success) {
-        return say(
-                follower,
-                leader,
-                "{'type':'append_entries_res','term':3,'success':" + success + "}");
+        assertBroken(
+                "terms (§5.1): n2 was in term 5, was killed, but now accepts an append in term 1");
     }
 
     @Test
-    void answersWithoutIdsArePairedWithTheDeliveredRequests() {
-        deliver(5);
-        deliver(6);
-        assertThat(answer(true) + answer(true)).isEmpty();
-        deliver(7);
+    void aCandidateInAnOldTermIsNamedOnlyAfterARestart() {
+        scene.elect(3, 5, 3, 1, 2);
+        scene.ask(2, 4, 2, 3, 1);
+        assertBroken();
+        scene.restart(2);
+        scene.ask(2, 4, 2, 3, 1);
 
-        assertThat(answer(false)).endsWith("now says that it does not have index 7");
+        assertBroken(
+                "terms (§5.1): n2 was in term 5, was killed, but now asks for votes in term 2");
     }
 
     @Test
-    void answersWithoutIdsProveNothingIfTheirOrderMatters() {
-        deliver(9);
-        deliver(0);
-        assertThat(answer(true) + answer(false)).isEmpty();
-        deliver(9);
-        deliver(0);
-        assertThat(answer(false) + answer(true)).isEmpty();
+    void aSlowThreadMaySendASuccessOfAnOldTerm() {
+        Said append = scene.append(1, 2, 1, 3, 1, 1, 3);
+        scene.elect(3, 5, 4, 1, 2);
+        scene.accept(append);
 
-        assertThat(candidate(4, 1)).isEmpty();
-    }
-
-    @Test
-    void answersWithoutIdsProveNothingIfSomeAreMissingOrExtra() {
-        deliver(9); // The program ignores this request.
-        deliver(0);
-        assertThat(answer(true)).isEmpty();
-        assertThat(candidate(4, 1)).isEmpty();
-
-        follower.life++;
-        assertThat(answer(true)).isEmpty();
-        deliver(9);
-        assertThat(answer(true)).isEmpty();
-        assertThat(candidate(4, 1)).isEmpty();
-    }
-
-    @Test
-    void aLeaderNeedsDifferentVotersOfItsOwnTerm() {
-        String heartbeat = "{'type':'append_entries','term':3}";
-        String vote = "{'type':'request_vote_res','term':%d,'vote_granted':true}";
-        say(leader, follower, "{'type':'request_vote','term':3}");
-        say(follower, leader, vote.formatted(3));
-        say(follower, leader, vote.formatted(3));
-        say(other, leader, vote.formatted(2));
-        assertThat(say(leader, follower, heartbeat))
-                .endsWith(
-                        "n1 leads term 3 with the votes of only 2 of 5 nodes: its own, and that of"
-                                + " n2");
-
-        say(other, leader, vote.formatted(3));
-        assertThat(say(leader, follower, heartbeat)).isEmpty();
-    }
-
-    @Test
-    void aVoteForALongerButOlderLogIsNamed() {
-        append(1, 3, 0, 7);
-        assertThat(answer(1, 3, true)).isEmpty();
-        String request = "{'type':'request_vote','term':%d,'last_log_index':%d,'last_log_term':%d}";
-        String vote = "{'type':'request_vote_res','term':%d,'vote_granted':true}";
-        say(other, follower, request.formatted(4, 7, 3));
-        assertThat(say(follower, other, vote.formatted(4))).isEmpty();
-
-        say(other, follower, request.formatted(5, 9, 2));
-        assertThat(say(follower, other, vote.formatted(5)))
-                .endsWith("in term 5 it voted for n3, whose log ends with term 2 at index 9");
-    }
-
-    @Test
-    void aFollowerThatKeptAConflictingEntryIsNamed() {
-        append(1, 3, 0, 7);
-        assertThat(answer(1, 3, true)).isEmpty();
-
-        assertThat(
-                        say(
-                                follower,
-                                leader,
-                                "{'type':'request_vote','term':4,'last_log_index':9,'last_log_term':2}"))
-                .endsWith("now its last entry has term 2, and the acknowledged one had term 3");
-    }
-
-    @Test
-    void aLeaderThatRejectsARequestStillLeadsUntilItsTermRises() {
-        append(1, 3, 0, 2);
-        say(leader, other, "{'type':'append_entries_res','term':3,'success':false}");
-        assertThat(leader.state.role()).isEqualTo("leader");
-        assertThat(leader.state.lastIndex()).isEqualTo(2);
-
-        say(leader, other, "{'type':'request_vote_res','term':4,'vote_granted':false}");
-        assertThat(leader.state.role()).isEqualTo("follower");
-    }
-
-    @Test
-    void anAnswerToARequestThatNeverArrivedProvesNothing() {
-        String append =
-                "{'type':'append_entries','term':3,'prev_log_index':7,'entries':[],"
-                        + "'leader_commit':0}";
-        assertThat(say(leader, follower, append)).isEmpty();
-        assertThat(say(follower, leader, "{'type':'append_entries_res','term':3,'success':true}"))
-                .isEmpty();
-
-        assertThat(candidate(4, 2)).isEmpty();
-    }
-
-    @Test
-    void aFollowerMayRejectARequestThatBeginsInsideItsSnapshot() {
-        append(1, 3, 0, 7);
-        assertThat(answer(1, 3, true)).isEmpty();
-        say(
-                leader,
-                follower,
-                "{'type':'append_entries','msg_id':2,'term':3,'prev_log_index':7,'entries':[],"
-                        + "'leader_commit':6}");
-        assertThat(answer(2, 3, true)).isEmpty();
-
-        append(3, 3, 2, 0);
-        assertThat(answer(3, 3, false)).isEmpty();
-        append(4, 3, 7, 0);
-        assertThat(answer(4, 3, false)).contains("does not have index 7");
+        assertBroken();
     }
 
     @Test
     void preVotesForTwoNodesAreNotTwoVotes() {
-        String granted = "{'type':'request_vote_res','term':3,'vote_granted':true,'pre_vote':true}";
+        for (int candidate : new int[] {3, 4}) {
+            scene.say(candidate, 2, "{'type':'request_vote','term':2,'pre_vote':true}");
+            scene.say(
+                    2,
+                    candidate,
+                    "{'type':'request_vote_res','term':2,'vote_granted':true,'pre_vote':true}");
+        }
 
-        assertThat(say(follower, leader, granted)).isEmpty();
-        assertThat(say(follower, other, granted)).isEmpty();
-        assertThat(follower.state.term()).isZero();
+        assertBroken();
+        assertThat(scene.node(2).state.term()).isEqualTo(1);
     }
 
     @Test
-    void aNewProcessThatKeptNothingIsNotAccused() {
-        append(1, 3, 0, 7);
-        assertThat(answer(1, 3, true)).isEmpty();
-        follower.life++;
+    void aVoteForALongerButOlderLogIsNamed() {
+        scene.elect(3, 2, 3, 1, 2, 4);
+        scene.accept(scene.append(3, 2, 2, 3, 1, 1, 3));
+        scene.elect(4, 3, 4, 2, 2);
+        assertBroken();
+        scene.elect(1, 4, 9, 1, 2);
 
-        assertThat(candidate(4, 0)).isEmpty();
+        assertBroken(
+                "up-to-date (§5.4.1): n2 had acknowledged an entry of term 2 at index 4, but in"
+                        + " term 4 it voted for n1, whose log ends with term 1 at index 9");
+    }
+
+    // ---- Logs ----
+
+    @Test
+    void aFollowerThatLostAnAcknowledgedEntryIsNamedWithTheCause() {
+        Said older = scene.append(1, 2, 1, 3, 1, 1, 3);
+        acknowledgeSeven();
+        scene.accept(older);
+        assertThat(scene.node(2).state.lastIndex()).isEqualTo(7);
+        scene.reject(scene.append(1, 2, 1, 7, 1, 0, 3));
+
+        assertBroken(
+                "acknowledged entries are kept (§5.3): n2 had acknowledged index 7 in term 1, but"
+                    + " now says that it does not have index 7, after it accepted an older append"
+                    + " that ends at index 4");
+    }
+
+    @Test
+    void aCandidateWithAShorterLogThanItAcknowledgedIsNamed() {
+        acknowledgeSeven();
+        scene.ask(2, 3, 2, 7, 1);
+        assertBroken();
+        scene.ask(2, 3, 3, 5, 1);
+
+        assertBroken(
+                "acknowledged entries are kept (§5.3): n2 had acknowledged index 7 in term 1, but"
+                        + " now its log ends at index 5");
+    }
+
+    @Test
+    void aFollowerThatKeptAConflictingEntryIsNamed() {
+        scene.elect(3, 2, 3, 1, 2, 4);
+        scene.accept(scene.append(3, 2, 2, 3, 1, 1, 3));
+        scene.ask(2, 4, 3, 9, 1);
+
+        assertThat(scene.broken())
+                .singleElement()
+                .asString()
+                .endsWith("now its last entry has term 1, and the acknowledged one had term 2");
+    }
+
+    @Test
+    void aLeaderThatSendsTheTermOfAnotherEntryIsNamed() {
+        scene.elect(3, 2, 3, 1, 2, 4);
+        scene.accept(scene.append(3, 2, 2, 3, 1, 2, 3));
+        scene.reject(scene.append(3, 2, 2, 5, 1, 0, 3));
+
+        assertBroken(
+                "log matching (§5.3): n2 acknowledged an entry of term 2 at index 5, but its leader"
+                        + " n3 then sent the term 1 for this index");
+    }
+
+    @Test
+    void aLaterLeaderMayReplaceEntriesAsFarAsItsLogDiffers() {
+        acknowledgeSeven();
+        scene.elect(3, 2, 3, 1, 4, 5);
+        scene.append(3, 2, 2, 3, 1, 1, 3); // It arrives, but the answer is lost.
+        scene.elect(4, 3, 3, 1, 2);
+        scene.ask(2, 4, 4, 3, 1);
+        assertBroken();
+        scene.ask(2, 4, 5, 1, 1);
+
+        assertThat(scene.broken()).singleElement().asString().contains("had acknowledged index 3");
+    }
+
+    @Test
+    void anAppendThatNeverArrivedReplacesNothing() {
+        acknowledgeSeven();
+        scene.elect(3, 2, 3, 1, 4, 5);
+        scene.lose(scene.writeAppend(3, 2, 2, 3, 1, 1, 3));
+        scene.elect(4, 3, 3, 1, 2);
+
+        assertThat(scene.broken()).singleElement().asString().startsWith("up-to-date");
+    }
+
+    @Test
+    void aSnapshotMayReplaceTheWholeLog() {
+        acknowledgeSeven();
+        scene.say(1, 2, "{'type':'InstallSnapshot','term':1,'lastIncludedIndex':3}");
+        scene.ask(2, 4, 2, 3, 1);
+
+        assertBroken();
+    }
+
+    @Test
+    void aHeartbeatAcknowledgesNoEntries() {
+        scene.accept(scene.append(1, 2, 1, 7, 1, 0, 3));
+        scene.ask(2, 3, 2, 3, 1);
+
+        assertBroken();
+    }
+
+    @Test
+    void aRejectionMayComeAfterALaterSuccess() {
+        Said early = scene.append(1, 2, 1, 7, 1, 0, 3);
+        acknowledgeSeven();
+        scene.reject(early);
+
+        assertBroken();
+    }
+
+    @Test
+    void aFollowerMayRejectARequestThatBeginsInsideItsSnapshot() {
+        scene.reject(scene.append(1, 2, 1, 1, 1, 0, 3));
+
+        assertBroken();
+    }
+
+    @Test
+    void onTheWireARejectionNeedsACauseAndARepetition() {
+        Scene wire = Scene.calm(false);
+        wire.accept(wire.append(1, 2, 1, 3, 1, 4, 3));
+        wire.reject(wire.append(1, 2, 1, 7, 1, 0, 3));
+        wire.reject(wire.append(1, 2, 1, 6, 1, 1, 3));
+        wire.restart(2);
+        wire.reject(wire.append(1, 2, 1, 7, 1, 0, 3));
+        assertThat(wire.broken()).isEmpty();
+        wire.reject(wire.append(1, 2, 1, 6, 1, 1, 3));
+
+        assertThat(wire.broken())
+                .singleElement()
+                .asString()
+                .endsWith("was killed, but now says that it does not have index 6");
+    }
+
+    @Test
+    void aSuccessForAnAppendThatCannotMatchIsNamed() {
+        scene.lose(scene.writeAppend(1, 2, 1, 3, 1, 2, 3));
+        scene.accept(scene.append(1, 2, 1, 5, 1, 1, 3));
+
+        assertBroken(
+                "log matching (§5.3): n2 accepted entries behind an entry of term 1 at index 5,"
+                        + " which never reached it");
+    }
+
+    // ---- Answers that the transport does not pair ----
+
+    private void answer(boolean success) {
+        scene.say(2, 1, "{'type':'append_entries_res','term':1,'success':%b}", success);
+    }
+
+    @Test
+    void answersArePairedByCounting() {
+        scene.append(1, 2, 1, 3, 1, 1, 3);
+        scene.append(1, 2, 1, 4, 1, 1, 3);
+        answer(true);
+        answer(true);
+        scene.append(1, 2, 1, 5, 1, 1, 3);
+        answer(false);
+
+        assertThat(scene.broken()).singleElement().asString().endsWith("does not have index 5");
+    }
+
+    @Test
+    void answersArePairedByTheirIds() {
+        String append =
+                "{'msg_id':%d,'term':1,'prevLogIndex':%d,'entries':[{'term':1},{'term':1}]}";
+        scene.say(1, 2, append, 1, 9);
+        scene.say(1, 2, append, 2, 3);
+        scene.say(2, 1, "{'in_reply_to':2,'term':1,'success':true}");
+        scene.ask(2, 3, 2, 3, 1);
+
+        assertThat(scene.broken()).singleElement().asString().contains("had acknowledged index 5");
+    }
+
+    @Test
+    void answersProveNothingIfTheirOrderMatters() {
+        scene.append(1, 2, 1, 9, 1, 1, 3);
+        scene.append(1, 2, 1, 3, 1, 1, 3);
+        answer(true);
+        answer(false);
+        scene.ask(2, 3, 2, 3, 1);
+
+        assertBroken();
+    }
+
+    @Test
+    void answersProveNothingIfSomeAreMissingOrExtra() {
+        scene.lose(scene.writeAppend(1, 2, 1, 9, 1, 1, 3));
+        answer(true);
+        scene.append(1, 2, 1, 9, 1, 1, 3);
+        answer(true);
+        scene.ask(2, 3, 2, 3, 1);
+
+        assertBroken();
+    }
+
+    // ---- Commits ----
+
+    @Test
+    void aCommitWithoutAMajorityIsNamed() {
+        acknowledgeSeven();
+        scene.accept(scene.append(1, 3, 1, 3, 1, 2, 3));
+        scene.append(1, 2, 1, 7, 1, 0, 5);
+        assertBroken();
+        scene.append(1, 2, 1, 7, 1, 0, 6);
+
+        assertBroken(
+                "committed entries are on a majority (§5.3): n1 committed index 6 in term 1, but"
+                        + " only 2 of 5 nodes had acknowledged it");
+    }
+
+    @Test
+    void aCommitOfAnEarlierTermByCountingIsNamed() {
+        acknowledgeSeven();
+        scene.elect(2, 2, 7, 1, 3, 4);
+        for (int follower : new int[] {3, 4}) {
+            scene.accept(
+                    scene.say(
+                            2,
+                            follower,
+                            "{'term':2,'prevLogIndex':3,'prevLogTerm':1,'entries':[{'term':1}]}"));
+        }
+        scene.append(2, 3, 2, 4, 1, 0, 4);
+
+        assertBroken(
+                "commit rule (§5.4.2): n2 leads term 2 and committed index 4 of term 1 by counting"
+                        + " replicas");
+    }
+
+    @Test
+    void aLeaderInheritsACommitIndexThatItNeverSent() {
+        acknowledgeSeven();
+        scene.accept(scene.append(1, 3, 1, 3, 1, 4, 3));
+        scene.elect(1, 3, 7, 1, 4, 5);
+        scene.append(1, 4, 3, 7, 1, 0, 7);
+
+        assertBroken();
+    }
+
+    @Test
+    void twoEntriesForOneCommittedIndexAreNamed() {
+        acknowledgeSeven();
+        scene.accept(scene.append(1, 3, 1, 3, 1, 4, 3));
+        scene.append(1, 2, 1, 7, 1, 0, 7);
+        scene.messages.missed("to keep the other rules quiet");
+        scene.append(4, 5, 2, 3, 1, 1, 3);
+        scene.append(4, 5, 2, 4, 2, 0, 4);
+
+        assertBroken(
+                "leader completeness (§5.4): n4 leads term 2 and has an entry of term 2 at index 4,"
+                        + " where n1 had committed another one in term 1",
+                "state machine safety (§5.4.3): n4 leads term 2 and has committed an entry of term"
+                        + " 2 at index 4, where n1 had committed another one in term 1");
     }
 }

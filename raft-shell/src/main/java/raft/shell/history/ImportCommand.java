@@ -221,7 +221,8 @@ final class ImportCommand implements Callable<Integer> {
                 List.of(),
                 List.of(),
                 List.of(),
-                List.of());
+                List.of(),
+                null);
     }
 
     private static Results.FaultResult fault(FaultSpan span) {

@@ -9,6 +9,8 @@ import picocli.CommandLine.Spec;
 
 import raft.harness.files.FileFormat;
 import raft.harness.files.ShellWords;
+import raft.harness.judge.Overheard;
+import raft.harness.messages.Names;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.live.UsageException;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
@@ -29,7 +32,8 @@ import java.util.concurrent.Callable;
         header = "Write a client and an options file for your project",
         description =
                 "Write raft.options and client.py into the current folder, for you to fill in."
-                        + " Existing files stay as they are.",
+                    + " After a run whose messages the lab did not understand, draft raft.names."
+                    + " Existing files stay as they are.",
         footer = {
             "Examples:",
             "  raft init",
@@ -38,6 +42,7 @@ import java.util.concurrent.Callable;
         })
 public final class InitCommand implements Callable<Integer> {
     private static final String CLIENT = "client.py";
+    private static final Path LATEST = Path.of("histories", "latest");
 
     @Option(
             names = "--run",
@@ -68,6 +73,9 @@ public final class InitCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         if (Files.exists(Path.of(Home.PROJECT_FILE))) {
+            if (run == null && port == null && compose == null && draftNames(out)) {
+                return ExitStatus.VALID;
+            }
             throw new UsageException(
                     Home.PROJECT_FILE
                             + " exists already; edit it, or remove it and run 'init' again");
@@ -93,6 +101,24 @@ public final class InitCommand implements Callable<Integer> {
         out.println("Then run: " + ShellWords.lab("test"));
         out.flush();
         return ExitStatus.VALID;
+    }
+
+    /** Copies the draft of names from the latest run. Returns false if that run has none. */
+    private static boolean draftNames(PrintWriter out) throws IOException {
+        Path draft = LATEST.resolve(Overheard.DRAFT_FILE);
+        if (!Files.exists(draft)) {
+            return false;
+        }
+        Path names = Path.of(Names.FILE);
+        if (Files.exists(names, LinkOption.NOFOLLOW_LINKS)) {
+            out.println("kept " + names + "; the latest run drafted more lines in " + draft);
+        } else {
+            Files.copy(draft, names);
+            out.println(
+                    "wrote " + names + " from the messages of the latest run: complete its lines");
+        }
+        out.flush();
+        return true;
     }
 
     private String options(String client) {

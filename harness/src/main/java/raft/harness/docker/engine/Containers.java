@@ -20,6 +20,7 @@ import com.github.dockerjava.api.model.Volume;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Needs;
+import raft.harness.host.Eavesdropper;
 import raft.harness.host.Instruments;
 import raft.harness.host.Tool;
 import raft.harness.system.Deployment;
@@ -140,7 +141,8 @@ public final class Containers implements AutoCloseable {
      * Creates the network and the pods. The nodes' processes are then running, but may not answer
      * yet.
      */
-    public void start() throws EngineException {
+    public void start(Eavesdropper eavesdropper) throws EngineException {
+
         String subnet = createNetwork();
         List<String> nodes = new ArrayList<>(options.members());
         nodes.addAll(options.spares());
@@ -153,6 +155,8 @@ public final class Containers implements AutoCloseable {
         }
         Map<String, PodShell> shells = onEach(this::startNet);
         routes.putAll(onEach(node -> route(node, Objects.requireNonNull(shells.get(node)))));
+        eavesdropper.listen(
+                addresses, node -> new PodShell(engine, name(net(node))), "/opt/faults/lib/tap");
         Deployment deployment = options.deployment();
         if (deployment != null) {
             try {

@@ -22,14 +22,14 @@ import java.util.function.Consumer;
  * clone builds them once, with this machine's compiler or else in Docker.
  */
 public final class FaultTools {
-    private static final List<String> PROGRAMS = List.of("launcher", "packets", "powercut");
+    private static final List<String> PROGRAMS = List.of("launcher", "packets", "powercut", "tap");
     private static final long BUILD_SECONDS = 120;
 
     private static @Nullable Tool<Path> found;
 
     private FaultTools() {}
 
-    /** Returns the folder with the programs "launcher", "packets" and "powercut". */
+    /** Returns the folder with the programs of docker/faults. */
     public static synchronized Tool<Path> find(Consumer<String> progress) {
         found = found == null ? look(progress) : found;
         return found;

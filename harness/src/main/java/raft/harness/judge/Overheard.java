@@ -1,0 +1,59 @@
+package raft.harness.judge;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What the messages between the nodes have shown.
+ *
+ * @param broken the rules that they break, oldest first
+ * @param draft a draft of the file of names; "" if the lab needs no names
+ */
+public record Overheard(Reading reading, List<Judgment> broken, String draft) {
+    /** The file in a run's folder that holds the draft. */
+    public static final String DRAFT_FILE = "raft.names.draft";
+
+    /** A cluster that reads the messages between its nodes. */
+    public interface Source {
+        /** Returns null if this cluster does not listen to its nodes. */
+        @Nullable Overheard overheard();
+
+        /** Returns whether the nodes' transitions come from their messages, and prove nothing. */
+        default boolean derivesTransitions() {
+            return false;
+        }
+    }
+
+    /**
+     * How well the lab understood the messages.
+     *
+     * @param count how many it decoded
+     * @param checked what it checked until the end, for example "votes"
+     * @param unchecked what it did not check, each with the reason and perhaps a remedy
+     * @param checkedShare the share of the time from the first to the last message in which all
+     *     rules were on
+     */
+    public record Reading(
+            List<String> encodings,
+            long count,
+            List<String> checked,
+            List<String> unchecked,
+            double checkedShare) {
+        /** Returns one line for the user. */
+        public String words() {
+            List<String> parts = new ArrayList<>();
+            if (count > 0) {
+                String how = encodings.isEmpty() ? "" : " (" + String.join(", ", encodings) + ")";
+                parts.add(String.format(Locale.ROOT, "read %,d%s", count, how));
+            }
+            if (!checked.isEmpty()) {
+                parts.add("checked " + String.join(", ", checked));
+            }
+            unchecked.forEach(reason -> parts.add("did not check " + reason));
+            return "Messages between nodes: " + String.join("; ", parts);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package raft.harness.messages;
+
+import java.util.List;
+
+/** A part of what messages can show. A rule is checked only if its aspects are confirmed. */
+enum Aspect {
+    /** Who leads which term. */
+    LEADERS("one leader per term", "term"),
+    VOTES("votes", "voteGranted"),
+    /** The logs of leaders, and what followers acknowledge. */
+    LOGS("logs", "prevLogIndex", "prevLogTerm", "entries", "success", "matchIndex"),
+    /** The end of a candidate's log. */
+    CANDIDATES("candidates' logs", "lastLogIndex", "lastLogTerm", "entryTerm"),
+    COMMITS("commits", "leaderCommit"),
+    /** That a commit index is not a count of entries, which would be one higher. */
+    EXACT_COMMITS(""),
+    /** That the lab has seen every message. */
+    COMPLETE(""),
+    /** That the voters are still the same. */
+    MEMBERS(""),
+    /** That no fault has made a node forget, after which Raft promises nothing. */
+    MEMORY("");
+
+    /** For the user; "" if it holds until something speaks against it. */
+    final String words;
+
+    /** What the file of names must tell, if the lab does not find it. */
+    @SuppressWarnings("ImmutableEnumChecker")
+    final List<String> names;
+
+    Aspect(String words, String... names) {
+        this.words = words;
+        this.names = List.of(names);
+    }
+
+    boolean needsConfirmation() {
+        return !words.isEmpty();
+    }
+}

@@ -1,0 +1,160 @@
+package raft.harness.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.judge.Rules;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Checks the commit indexes that leaders send (§5.3, §5.4). */
+final class CommitRules {
+    private final Reading reading;
+    private final Reigns reigns;
+    private final Calibration calibration;
+
+    /**
+     * The highest index that some leader had the right to commit. A later leader may know it
+     * although no message told it, for example from an earlier term of its own.
+     */
+    private long rightful = Said.NONE;
+
+    /** The leader that has sent the highest commit index. */
+    private @Nullable Reign furthest;
+
+    CommitRules(Reading reading, Reigns reigns, Calibration calibration) {
+        this.reading = reading;
+        this.reigns = reigns;
+        this.calibration = calibration;
+    }
+
+    /** Returns the highest index that any node may count as committed. */
+    long highest() {
+        Said committing = furthest == null ? null : furthest.committing;
+        return Math.max(rightful, committing == null ? Said.NONE : committing.commit);
+    }
+
+    /** Notes that a follower may have acknowledged the entries up to an index. */
+    void acknowledged(Reign reign, ObservedNode follower, long index) {
+        reign.acknowledged.merge(follower, index, Math::max);
+        long onMajority = heldBy(reign, reigns.majority());
+        // An entry that every node has is safe, whatever its term.
+        rightful =
+                Math.max(
+                        rightful,
+                        reign.isInherited(onMajority)
+                                ? heldBy(reign, reigns.voters.size())
+                                : onMajority);
+    }
+
+    /** Returns the highest index that so many nodes have, including the leader. */
+    private static long heldBy(Reign reign, int count) {
+        return count <= 1
+                ? reign.highest
+                : reign.acknowledged.values().stream()
+                        .sorted(Comparator.reverseOrder())
+                        .skip(count - 2L)
+                        .findFirst()
+                        .orElse(Said.NONE);
+    }
+
+    void appends(Reign reign, Said append) {
+        keepsCommitted(reign, append);
+        Said before = reign.committing;
+        if (append.commit == Said.NONE) {
+            return;
+        }
+        calibration.sawCommit(reign, append, rightful);
+        if (before != null && append.commit <= before.commit) {
+            return;
+        }
+        reign.committing = append;
+        Said best = furthest == null ? null : furthest.committing;
+        if (best == null || append.commit > best.commit) {
+            furthest = reign;
+        }
+        long index = calibration.committedIndex(append);
+        if (!reading.isOn(Aspect.COMMITS) || reigns.majority() == 1) {
+            // The nodes may have begun with a log, or with fewer members.
+            rightful = Math.max(rightful, index);
+        } else if (index > rightful) {
+            tooEarly(reign, append, index);
+        }
+    }
+
+    private void tooEarly(Reign reign, Said append, long index) {
+        long count = 1 + reign.acknowledged.values().stream().filter(has -> has >= index).count();
+        boolean counted = count >= reigns.majority();
+        long entryTerm = reign.termAt(index);
+        String words =
+                counted
+                        ? "%s leads term %d and committed index %d of %s by counting replicas"
+                                .formatted(
+                                        reign.leader,
+                                        reign.term,
+                                        index,
+                                        entryTerm > 0 ? "term " + entryTerm : "an earlier term")
+                        : "%s committed index %d in term %d, but only %d of %d nodes had acknowledged it"
+                                .formatted(
+                                        reign.leader,
+                                        index,
+                                        reign.term,
+                                        count,
+                                        reigns.voters.size());
+        reading.found(
+                counted ? Rules.COMMIT_RULE : Rules.COMMITTED_ON_MAJORITY,
+                reign.leader,
+                words,
+                List.of(reign.first, append),
+                needs(index == rightful + 1, Aspect.COMPLETE, Aspect.MEMBERS));
+    }
+
+    /** Compares the entries of an append with those that a leader of an earlier term committed. */
+    private void keepsCommitted(Reign reign, Said append) {
+        Reign earlier = furthest;
+        Said committing = earlier == null ? null : earlier.committing;
+        if (earlier == null
+                || committing == null
+                || earlier.term >= reign.term
+                || append.prevIndex == Said.NONE) {
+            return;
+        }
+        long committed = calibration.committedIndex(committing);
+        for (long index = append.prevIndex; index <= Math.min(append.end(), committed); index++) {
+            long has = reign.termAt(index);
+            long had = earlier.termAt(index);
+            if (has > 0 && (had > 0 ? has != had : has > earlier.term)) {
+                boolean both =
+                        append.commit != Said.NONE && calibration.committedIndex(append) >= index;
+                reading.found(
+                        both ? Rules.STATE_MACHINE_SAFETY : Rules.LEADER_COMPLETENESS,
+                        reign.leader,
+                        "%s leads term %d and has %san entry of term %d at index %d, where %s had committed another one in term %d"
+                                .formatted(
+                                        reign.leader,
+                                        reign.term,
+                                        both ? "committed " : "",
+                                        has,
+                                        index,
+                                        earlier.leader,
+                                        earlier.term),
+                        List.of(committing, append),
+                        needs(index == committed, Aspect.MEMORY));
+                return;
+            }
+        }
+    }
+
+    /**
+     * @param isClose whether the finding would vanish if the commit index were one lower
+     */
+    private static Aspect[] needs(boolean isClose, Aspect... others) {
+        List<Aspect> all = new ArrayList<>(List.of(others));
+        all.addAll(List.of(Aspect.LOGS, Aspect.COMMITS));
+        if (isClose) {
+            all.add(Aspect.EXACT_COMMITS);
+        }
+        return all.toArray(Aspect[]::new);
+    }
+}

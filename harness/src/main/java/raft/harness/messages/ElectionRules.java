@@ -1,0 +1,255 @@
+package raft.harness.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.judge.Rules;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Checks terms, votes and leaders (§5.1, §5.2). No check depends on the order of the messages. */
+final class ElectionRules {
+    /** One candidate in one term. */
+    private static final class Candidacy {
+        final Said request;
+
+        /** The request that has reached each node. */
+        final Map<ObservedNode, Said> asked = new HashMap<>();
+
+        /** The votes that are surely for this term. */
+        final Map<ObservedNode, Said> granted = new HashMap<>();
+
+        /** The votes that may be for this term, and that have arrived. */
+        final Map<ObservedNode, Said> counted = new LinkedHashMap<>();
+
+        Candidacy(Said request) {
+            this.request = request;
+        }
+    }
+
+    private final Reading reading;
+    private final Reigns reigns;
+    private final Memories memories;
+    private final Map<ObservedNode, TreeMap<Long, Candidacy>> candidacies = new HashMap<>();
+
+    /** The votes of each node by term, with their requests. */
+    private final Map<ObservedNode, TreeMap<Long, Said>> votes = new HashMap<>();
+
+    /** For each node, its first vote or success in its highest term, with the request. */
+    private final Map<ObservedNode, List<Said>> promises = new HashMap<>();
+
+    ElectionRules(Reading reading, Reigns reigns, Memories memories) {
+        this.reading = reading;
+        this.reigns = reigns;
+        this.memories = memories;
+    }
+
+    private TreeMap<Long, Candidacy> candidacies(ObservedNode node) {
+        return candidacies.computeIfAbsent(node, _ -> new TreeMap<>());
+    }
+
+    /** Returns a node's request for votes in a term. */
+    @Nullable Said requestOf(ObservedNode candidate, long term) {
+        Candidacy candidacy = candidacies(candidate).get(term);
+        return candidacy == null ? null : candidacy.request;
+    }
+
+    void asks(Said request) {
+        reigns.voters.add(request.from);
+        reigns.voters.add(request.to);
+        candidacies(request.from).putIfAbsent(request.term, new Candidacy(request));
+        Reigns.trim(candidacies(request.from));
+        List<Said> promise = promises.get(request.from);
+        if (promise != null) {
+            Said promised = promise.getLast();
+            // A candidate may ask again after a restart, but not in a term that it had left.
+            if (request.term < promise.getFirst().term
+                    && Memories.restartedBetween(promised, request)
+                    && memories.bind(promised, request)) {
+                wentBack(promise, request.term, "asks for votes", List.of(request));
+            }
+        }
+    }
+
+    void requestArrived(Said request) {
+        Candidacy candidacy = candidacies(request.from).get(request.term);
+        if (candidacy != null) {
+            candidacy.asked.putIfAbsent(request.to, request);
+        }
+    }
+
+    /** Checks a granted vote. Returns its request, if that is certain. */
+    @Nullable Said grants(Said vote) {
+        Said request = vote.request;
+        if (request == null) {
+            Candidacy candidacy = candidacies(vote.to).get(vote.term);
+            request = candidacy == null ? null : candidacy.asked.get(vote.from);
+        }
+        if (request == null) {
+            if (reading.isCalm()
+                    && candidacies(vote.to).isEmpty()
+                    && reading.isOn(Aspect.COMPLETE)) {
+                reading.doubt(Aspect.VOTES, "votes go to nodes that did not ask for them");
+            }
+            return null;
+        }
+        vote.request = request;
+        TreeMap<Long, Said> own = votes.computeIfAbsent(vote.from, _ -> new TreeMap<>());
+        Said before = own.put(request.term, vote);
+        Reigns.trim(own);
+        if (before != null && !before.to.equals(vote.to) && memories.bind(before, vote)) {
+            reading.found(
+                    Rules.ONE_VOTE,
+                    vote.from,
+                    "%s voted for %s in term %d%s, and then voted for %s"
+                            .formatted(
+                                    vote.from,
+                                    before.to,
+                                    request.term,
+                                    Memories.killed(before, vote),
+                                    vote.to),
+                    List.of(
+                            before.request == null ? before : before.request,
+                            before,
+                            request,
+                            vote),
+                    Aspect.VOTES);
+        }
+        agrees(request, vote);
+        Candidacy candidacy = candidacies(vote.to).get(request.term);
+        if (candidacy != null) {
+            candidacy.granted.put(vote.from, vote);
+            confirm(vote.to, request.term);
+        }
+        return request;
+    }
+
+    void voteArrived(Said vote) {
+        TreeMap<Long, Candidacy> all = candidacies(vote.to);
+        Said request = vote.request;
+        // A vote whose term is in doubt counts for the newest election.
+        Candidacy candidacy =
+                request != null
+                        ? all.get(request.term)
+                        : all.isEmpty() ? null : all.lastEntry().getValue();
+        if (candidacy != null) {
+            candidacy.counted.putIfAbsent(vote.from, vote);
+        }
+    }
+
+    /** Checks a vote or a success: the node must not have been in a higher term before. */
+    void agrees(Said request, Said answer) {
+        List<Said> promise = promises.get(answer.from);
+        if (promise == null
+                || request.term > promise.getFirst().term
+                || !memories.bind(promise.getLast(), answer)) {
+            promises.put(answer.from, List.of(request, answer));
+        } else if (request.term < promise.getFirst().term
+                && request.seenAt > promise.getLast().seenAt) {
+            String deed = request.kind == Kind.APPEND ? "accepts an append" : "grants a vote";
+            wentBack(promise, request.term, deed, List.of(request, answer));
+        }
+    }
+
+    private void wentBack(List<Said> promise, long term, String deed, List<Said> now) {
+        Said last = now.getLast();
+        List<Said> proof = new ArrayList<>(promise);
+        proof.addAll(now);
+        reading.found(
+                Rules.TERMS,
+                last.from,
+                "%s was in term %d%s, but now %s in term %d"
+                        .formatted(
+                                last.from,
+                                promise.getFirst().term,
+                                Memories.killed(promise.getLast(), last),
+                                deed,
+                                term),
+                proof,
+                proof.stream()
+                        .map(
+                                said ->
+                                        said.kind == Kind.APPEND || said.kind == Kind.APPEND_ANSWER
+                                                ? Aspect.LOGS
+                                                : Aspect.VOTES)
+                        .toArray(Aspect[]::new));
+    }
+
+    /** Checks the first append of a leader. */
+    void begins(Reign reign) {
+        Reign rival = reigns.of(reign.term).getFirst();
+        if (!rival.leader.equals(reign.leader)) {
+            reading.found(
+                    Rules.ONE_LEADER,
+                    reign.leader,
+                    rival.leader + " and " + reign.leader + " both led term " + reign.term,
+                    List.of(rival.first, reign.first),
+                    Aspect.LEADERS,
+                    Aspect.MEMORY);
+        }
+        // Before the first election, a cluster may still be collecting its members.
+        if (reading.isOn(Aspect.VOTES)) {
+            countVotes(reign);
+        }
+        confirm(reign.leader, reign.term);
+    }
+
+    private void countVotes(Reign reign) {
+        Candidacy candidacy = candidacies(reign.leader).get(reign.term);
+        Map<ObservedNode, Said> others = candidacy == null ? Map.of() : candidacy.counted;
+        if (others.size() >= reigns.majority()) {
+            return;
+        }
+        List<Said> proof = new ArrayList<>(others.values());
+        proof.add(reign.first);
+        Said own = votes.getOrDefault(reign.leader, new TreeMap<>()).get(reign.term);
+        if (others.size() + 1 < reigns.majority()) {
+            String voters =
+                    others.keySet().stream()
+                            .map(ObservedNode::name)
+                            .collect(Collectors.joining(" and "));
+            reading.found(
+                    Rules.ELECTION,
+                    reign.leader,
+                    "%s leads term %d with the votes of only %d of %d nodes: its own%s"
+                            .formatted(
+                                    reign.leader,
+                                    reign.term,
+                                    others.size() + 1,
+                                    reigns.voters.size(),
+                                    others.isEmpty() ? "" : ", and that of " + voters),
+                    proof,
+                    Aspect.VOTES,
+                    Aspect.COMPLETE,
+                    Aspect.MEMBERS);
+        } else if (own != null && memories.bind(own, reign.first)) {
+            proof.add(own);
+            reading.found(
+                    Rules.ONE_VOTE,
+                    reign.leader,
+                    "%s voted for %s in term %d, but leads that term with its own vote"
+                            .formatted(reign.leader, own.to, reign.term),
+                    proof,
+                    Aspect.VOTES,
+                    Aspect.COMPLETE,
+                    Aspect.MEMBERS);
+        }
+    }
+
+    /** The votes are read correctly if a majority voted for a node that then leads. */
+    private void confirm(ObservedNode candidate, long term) {
+        Candidacy candidacy = candidacies(candidate).get(term);
+        if (candidacy != null
+                && reigns.of(candidate, term) != null
+                && !candidacy.granted.isEmpty()
+                && candidacy.granted.size() + 1 >= reigns.majority()) {
+            reading.confirm(Aspect.LEADERS);
+            reading.confirm(Aspect.VOTES);
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package raft.harness.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the requests that an answer belongs to, on the link from one node to another.
+ *
+ * <p>The transport or an ID may tell. Otherwise a program with several threads may answer in any
+ * order, so this class waits until it has seen as many answers as appends. If these answers agree,
+ * their order does not matter. If not, it pairs none of them.
+ */
+final class Pairing {
+    private static final int REQUESTS_MAX = 500;
+
+    /** Answered requests stay too, because a second answer can follow. */
+    private final Map<String, Said> byId = new LinkedHashMap<>();
+
+    private boolean idsAreUnique = true;
+
+    // The appends of one term that have reached one process, and its answers.
+    private final List<Said> requests = new ArrayList<>();
+    private final List<Said> answers = new ArrayList<>();
+    private long term = Said.NONE;
+    private int life;
+
+    /** False once there was an extra answer, or very many requests got none. */
+    private boolean counts = true;
+
+    /** Unanswered requests of earlier terms. A rejection may be meant for one of them. */
+    private int staleCount;
+
+    /** The newest appends with entries that have arrived, by the index at which they end. */
+    private final Map<Long, Said> byEnd = new LinkedHashMap<>();
+
+    /** How often the index in a success was so much higher than the end of its request. */
+    private final Map<Long, Integer> matchShifts = new HashMap<>();
+
+    /** Notes a message of the asking node. */
+    void sent(Said request) {
+        if (!request.id.isEmpty()) {
+            Said before = byId.remove(request.id);
+            idsAreUnique &=
+                    before == null
+                            || before.life != request.life
+                            || before.body.equals(request.body);
+            // A new process may use the IDs of an old one, whose answers can still come.
+            if (before == null || before.term != request.term || before.body.equals(request.body)) {
+                put(byId, request.id, request);
+            }
+        }
+    }
+
+    private static <K> void put(Map<K, Said> newest, K key, Said request) {
+        newest.put(key, request);
+        if (newest.size() > REQUESTS_MAX) {
+            newest.remove(newest.keySet().iterator().next());
+        }
+    }
+
+    /** Returns the request that an answer names by its ID. */
+    @Nullable Said named(Said answer) {
+        Said request = idsAreUnique ? byId.get(answer.repliesTo) : null;
+        boolean fits =
+                request != null
+                        && request.arrivedAt > 0
+                        && (answer.term == Said.NONE
+                                || !answer.isYes()
+                                || answer.term == request.term);
+        return fits ? request : null;
+    }
+
+    /** Notes the arrival of a message that may get the answer of an append. */
+    void arrived(Said request) {
+        if (request.to.life != life || request.term > term) {
+            staleCount =
+                    request.to.life == life ? staleCount + requests.size() - answers.size() : 0;
+            life = request.to.life;
+            term = request.term;
+            counts = true;
+            requests.clear();
+            answers.clear();
+            byEnd.clear();
+        }
+        if (request.term < term) {
+            staleCount++;
+            return;
+        }
+        counts &= requests.size() < REQUESTS_MAX;
+        if (counts) {
+            requests.add(request);
+        }
+        if (request.hasEntries()) {
+            put(byEnd, request.end(), request);
+        }
+    }
+
+    /** Returns the appends that are now known to have got an answer like this one. */
+    List<Said> answered(Said answer) {
+        Said named = answer.request;
+        List<Said> settled = named == null ? counted(answer) : List.of(named);
+        if (named != null && requests.remove(named)) {
+            counts &= answers.size() <= requests.size();
+        }
+        if (answer.isYes() && answer.match != Said.NONE) {
+            if (settled.size() == 1 && settled.getFirst().hasEntries() && matchShifts.size() < 2) {
+                matchShifts.merge(answer.match - settled.getFirst().end(), 1, Integer::sum);
+            }
+        }
+        return settled.stream().filter(request -> request.kind == Kind.APPEND).toList();
+    }
+
+    /**
+     * Returns an append whose entries a success acknowledges by its index; it may answer another.
+     */
+    @Nullable Said matched(Said answer) {
+        boolean isOfTerm = answer.term == term || (answer.term == Said.NONE && staleCount == 0);
+        return answer.isYes() && isOfTerm && answer.life == life
+                ? byEnd.get(matchedIndex(answer))
+                : null;
+    }
+
+    /**
+     * Returns the index up to which a success says that the logs match, or {@link Said#NONE} if its
+     * index has not always been the end of the request.
+     */
+    long matchedIndex(Said answer) {
+        if (answer.match == Said.NONE || matchShifts.size() != 1) {
+            return Said.NONE;
+        }
+        var shift = matchShifts.entrySet().iterator().next();
+        return shift.getValue() >= 2 ? answer.match - shift.getKey() : Said.NONE;
+    }
+
+    private List<Said> counted(Said answer) {
+        boolean hasTerm = answer.term != Said.NONE;
+        if (answer.life != life) {
+            counts &= answer.lifeWhenSeen != life;
+            return List.of();
+        }
+        if (staleCount > 0 && (!hasTerm || answer.term < term || !answer.isYes())) {
+            staleCount--;
+            return List.of();
+        }
+        counts &= answers.size() < requests.size() && !(hasTerm && answer.term < term);
+        if (!counts) {
+            return List.of();
+        }
+        answers.add(answer);
+        if (answers.size() < requests.size()) {
+            return List.of();
+        }
+        boolean agree =
+                answers.stream()
+                        .allMatch(
+                                other ->
+                                        other.term == answer.term
+                                                && other.kind == answer.kind
+                                                && other.isYes() == answer.isYes());
+        List<Said> settled = agree ? List.copyOf(requests) : List.of();
+        requests.clear();
+        answers.clear();
+        return settled;
+    }
+}

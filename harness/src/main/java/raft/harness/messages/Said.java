@@ -1,0 +1,162 @@
+package raft.harness.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.program.Message;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** One message between two nodes, and what the lab has read in it. */
+public final class Said {
+    /** The value of a number that the message does not have. */
+    static final long NONE = Long.MIN_VALUE;
+
+    private static final int BODY_CHARS_MAX = 1_000;
+
+    final ObservedNode from;
+    final ObservedNode to;
+
+    /** The earliest {@link ObservedNode#life} in which the sender can have written it. */
+    final int life;
+
+    /** What the transport calls it, or "". */
+    final String label;
+
+    final JsonNode body;
+    final long millis;
+
+    /** The request that it answers, if that is certain. */
+    @Nullable Said request;
+
+    boolean isAnswer;
+
+    /** Whether it may be an answer because it came back on the connection of {@link #request}. */
+    boolean onlyFollows;
+
+    /** The sender's life when the lab saw the message. */
+    int lifeWhenSeen;
+
+    /** Positions among all sendings and arrivals; {@code arrivedAt} is 0 until it arrives. */
+    long seenAt;
+
+    long arrivedAt;
+    boolean isAnswered;
+
+    Kind kind = Kind.OTHER;
+
+    /** The program's own word for the kind, or "". */
+    String type = "";
+
+    long term = NONE;
+    long lastIndex = NONE;
+    long lastTerm = NONE;
+    long prevIndex = NONE;
+    long prevTerm = NONE;
+    long commit = NONE;
+    long match = NONE;
+    JsonNode entries = MissingNode.getInstance();
+
+    /** The term of each entry, or {@link #NONE}. */
+    long[] entryTerms = {};
+
+    /** Whether a vote is granted or an append succeeded; null if the message does not say. */
+    @Nullable Boolean yes;
+
+    /** The ID of a request, and the ID that an answer names; "" if there is none. */
+    String id = "";
+
+    String repliesTo = "";
+
+    /**
+     * The program's IDs of the sender and of the receiver; "" if the message does not name them.
+     */
+    String senderId = "";
+
+    String receiverId = "";
+
+    /** Whether a field or the type is named after snapshots. */
+    boolean mentionsSnapshot;
+
+    /** The plain values whose meaning the lab does not know, by path. */
+    final Map<String, JsonNode> unexplained = new HashMap<>();
+
+    /**
+     * @param life the earliest life of the sender in which it can have written the message
+     * @param label what the transport calls the message, such as an HTTP path; or ""
+     */
+    public Said(
+            ObservedNode from,
+            ObservedNode to,
+            int life,
+            String label,
+            JsonNode body,
+            long millis) {
+        this.from = from;
+        this.to = to;
+        this.life = life;
+        this.label = label;
+        this.body = body;
+        this.millis = millis;
+    }
+
+    /**
+     * Notes that the transport marks this message as an answer.
+     *
+     * @param asked null if the transport does not say to which request
+     */
+    public void answers(@Nullable Said asked) {
+        isAnswer = true;
+
+        request = asked;
+    }
+
+    /** Notes that this message came back on a connection on which one message had no answer. */
+    public void follows(Said asked) {
+        request = asked;
+        onlyFollows = true;
+    }
+
+    public boolean isOfRaft() {
+        return kind != Kind.OTHER;
+    }
+
+    public boolean isAppend() {
+        return kind == Kind.APPEND;
+    }
+
+    /** Returns the message for {@link MessageLog}. A long body is shortened to a text. */
+    public String json() {
+        String whole = body.isMissingNode() ? "{}" : body.toString();
+        ObjectNode json =
+                Message.JSON.createObjectNode().put("src", from.name).put("dest", to.name);
+        json.put("type", kind == Kind.OTHER ? label + type : kind.word);
+        if (!label.isEmpty()) {
+            json.put("label", label);
+        }
+        if (whole.length() > BODY_CHARS_MAX || !whole.startsWith("{")) {
+            json.putObject("body").put("content", Quotes.of(this));
+        } else {
+            json.putRawValue("body", new RawValue(whole));
+        }
+        return json.toString();
+    }
+
+    boolean isYes() {
+        return Boolean.TRUE.equals(yes);
+    }
+
+    /** Returns the index at which an append ends, or {@link #NONE}. */
+    long end() {
+        return prevIndex == NONE ? NONE : prevIndex + entryTerms.length;
+    }
+
+    boolean hasEntries() {
+        return prevIndex != NONE && entryTerms.length > 0;
+    }
+}

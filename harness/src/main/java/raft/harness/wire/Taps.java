@@ -1,0 +1,150 @@
+package raft.harness.wire;
+
+import raft.harness.host.Shell;
+import raft.harness.messages.ObservedNode;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Runs docker/faults/tap.c on each host, and reads all outputs in one thread. If that thread falls
+ * far behind, the capture ends; it never slows the nodes down.
+ */
+final class Taps implements AutoCloseable {
+    private static final long BACKLOG_BYTES_MAX = 128 << 20;
+    private static final long ANSWER_SECONDS = 10;
+
+    private record Running(Tap tap, Shell shell) {}
+
+    private final Capture capture;
+    private final Consumer<String> missed;
+    private final Object lock;
+    private final Map<ObservedNode, Running> running = new ConcurrentHashMap<>();
+    private final ExecutorService reader =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().name("wire").daemon(true).factory());
+    private final AtomicLong backlogBytes = new AtomicLong();
+    private final Set<CountDownLatch> waiting = ConcurrentHashMap.newKeySet();
+    private volatile boolean isOver;
+
+    /**
+     * @param lock guards the capture and everything that it calls
+     */
+    Taps(Capture capture, Consumer<String> missed, Object lock) {
+        this.capture = capture;
+        this.missed = missed;
+        this.lock = lock;
+    }
+
+    void start(ObservedNode node, String address, Shell shell, String command) throws IOException {
+        Tap tap;
+        synchronized (lock) {
+            tap = capture.add(node, address);
+        }
+        running.put(node, new Running(tap, shell));
+        shell.become(
+                command,
+                output -> read(tap, output),
+                () -> giveUp("the program that captures packets does not run at " + node));
+    }
+
+    private void read(Tap tap, byte[] output) {
+        if (backlogBytes.addAndGet(output.length) > BACKLOG_BYTES_MAX) {
+            giveUp("the nodes send more than the lab can read");
+            return;
+        }
+        try {
+            reader.execute(() -> readNow(tap, output));
+        } catch (RejectedExecutionException e) {
+            // The capture has ended.
+        }
+    }
+
+    private void readNow(Tap tap, byte[] output) {
+        backlogBytes.addAndGet(-output.length);
+        synchronized (lock) {
+            try {
+                if (!isOver) {
+                    tap.read(output);
+                    capture.advance();
+                }
+            } catch (RuntimeException e) {
+                giveUp("the lab failed to read them (" + e + ")");
+            }
+        }
+    }
+
+    /**
+     * Runs an action between the packets that were sent before this call and those sent after it.
+     * Returns when the action has run.
+     */
+    void now(ObservedNode node, Runnable action) {
+        Running at = running.get(node);
+        if (isOver || at == null) {
+            return;
+        }
+        CountDownLatch done = new CountDownLatch(1);
+        waiting.add(done);
+        try {
+            synchronized (lock) {
+                capture.atNextMark(
+                        at.tap,
+                        () -> {
+                            action.run();
+                            done.countDown();
+                        });
+            }
+            at.shell.ask();
+            if (!isOver && !done.await(ANSWER_SECONDS, TimeUnit.SECONDS)) {
+                giveUp("the capture fell behind by " + ANSWER_SECONDS + " s");
+            }
+        } catch (IOException e) {
+            giveUp("the program that captures packets does not run at " + node);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            giveUp("the lab was interrupted");
+        } finally {
+            waiting.remove(done);
+        }
+    }
+
+    /** Waits until all packets so far have been read. */
+    void catchUp() {
+        running.keySet().stream().findFirst().ifPresent(node -> now(node, () -> {}));
+    }
+
+    boolean areListening() {
+        return !isOver;
+    }
+
+    /** Ends the capture. What it has shown so far stays valid. */
+    void giveUp(String why) {
+        synchronized (lock) {
+            if (isOver) {
+                return;
+            }
+            isOver = true;
+            missed.accept(why);
+        }
+        waiting.forEach(CountDownLatch::countDown);
+        // A shell may be reporting its own end, and cannot wait for it.
+        Thread.ofPlatform().daemon().start(this::close);
+    }
+
+    @Override
+    public void close() {
+        isOver = true;
+        reader.shutdownNow();
+        List.copyOf(running.values()).forEach(one -> one.shell.close());
+    }
+}

@@ -1,0 +1,200 @@
+package raft.harness.wire;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.LogWindow;
+import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.Transition;
+import raft.harness.decode.Decoders;
+import raft.harness.faults.FaultAction;
+import raft.harness.host.Eavesdropper;
+import raft.harness.host.Shell;
+import raft.harness.judge.Overheard;
+import raft.harness.judge.RaftRules;
+import raft.harness.messages.Names;
+import raft.harness.messages.ObservedNode;
+import raft.harness.messages.RaftMessages;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Listens to the nodes of one cluster, with a tap on each host. It tells the rules about faults and
+ * restarts, and answers questions about the nodes. Any thread may call it.
+ */
+public final class Wiretap implements Eavesdropper {
+    private final RaftMessages messages;
+    private final Recording recording;
+    private final Transcript transcript;
+    private final Network network;
+    private final Taps taps;
+    private final BooleanSupplier isToldRoles;
+    private final Map<String, ObservedNode> nodes = new TreeMap<>();
+
+    /** The faults that can hold a packet until its sender has restarted. */
+    private final Set<Long> holding = ConcurrentHashMap.newKeySet();
+
+    /**
+     * @param isToldRoles whether the user has given the lab another way to the nodes' roles
+     */
+    public Wiretap(Names names, Decoders decoders, Path runFolder, BooleanSupplier isToldRoles)
+            throws IOException {
+        this.messages = new RaftMessages(names, false);
+        this.recording = new Recording(runFolder);
+        this.transcript = new Transcript(messages, recording);
+        this.network = new Network(decoders, transcript);
+        this.taps = new Taps(new Capture(network, transcript), transcript::missed, messages);
+        this.isToldRoles = isToldRoles;
+    }
+
+    // ---- What happens ----
+
+    @Override
+    public void listen(Map<String, String> addresses, Shells shells, String program) {
+        for (Map.Entry<String, String> host : new TreeMap<>(addresses).entrySet()) {
+            ObservedNode node = new ObservedNode(host.getKey(), nodes.size(), new RaftRules());
+            nodes.put(node.name(), node);
+            node.started(System.currentTimeMillis());
+            network.flushed(node);
+        }
+        for (ObservedNode node : nodes.values()) {
+            String peers =
+                    addresses.entrySet().stream()
+                            .filter(other -> !other.getKey().equals(node.name()))
+                            .map(Map.Entry::getValue)
+                            .collect(Collectors.joining(" "));
+            try {
+                Shell shell = shells.open(node.name());
+                taps.start(
+                        node,
+                        addresses.getOrDefault(node.name(), ""),
+                        shell,
+                        program + " " + peers);
+            } catch (IOException e) {
+                taps.giveUp("the capture did not start: " + e.getMessage());
+            }
+        }
+        taps.catchUp();
+    }
+
+    @Override
+    public void beforeStart(String name) {
+        ObservedNode node = nodes.get(name);
+        if (node == null) {
+            return;
+        }
+        long millis = System.currentTimeMillis();
+        boolean mayHold = !holding.isEmpty();
+        taps.now(
+                node,
+                () -> {
+                    node.started(millis);
+                    if (!mayHold) {
+                        network.flushed(node);
+                    }
+                });
+    }
+
+    @Override
+    public void injects(long fault, FaultAction action) {
+        synchronized (messages) {
+            if (messages.understanding().messageCount() == 0
+                    && !transcript.firstProblem().isEmpty()) {
+                taps.giveUp(transcript.firstProblem()); // Capturing would only cost time.
+            }
+            messages.endCalm();
+            action.nodesThatForget().stream()
+                    .filter(nodes::containsKey)
+                    .map(nodes::get)
+                    .forEach(messages::damaged);
+            if (action instanceof FaultAction.AddVoter
+                    || action instanceof FaultAction.RemoveVoter
+                    || action instanceof FaultAction.ReplaceVoter) {
+                messages.membersChange();
+            }
+            if (action instanceof FaultAction.Packets) {
+                holding.add(fault);
+            }
+        }
+    }
+
+    @Override
+    public void healed(long fault) {
+        holding.remove(fault);
+    }
+
+    @Override
+    public void catchUp() {
+        taps.catchUp();
+    }
+
+    // ---- What is known ----
+
+    @Override
+    public boolean showsRoles() {
+        synchronized (messages) {
+            return !isToldRoles.getAsBoolean() && messages.showsLeaders() && taps.areListening();
+        }
+    }
+
+    @Override
+    public NodeStatus status(NodeStatus asked) {
+        ObservedNode node = nodes.get(asked.node());
+        synchronized (messages) {
+            return node == null ? asked : node.state().status(asked.reachable());
+        }
+    }
+
+    @Override
+    public List<LogWindow> logs(long fromIndex, int count) {
+        synchronized (messages) {
+            return nodes.values().stream()
+                    .map(node -> node.state().window(fromIndex, count))
+                    .toList();
+        }
+    }
+
+    /** Leaves out the single entries, and all commits but the newest: a busy node has thousands. */
+    @Override
+    public List<Transition> transitions(Map<String, Transition> after) {
+        List<Transition> all = new ArrayList<>();
+        synchronized (messages) {
+            for (ObservedNode node : nodes.values()) {
+                Transition last = after.get(node.name());
+                all.addAll(node.state().mainTransitionsAfter(last == null ? 0 : last.number()));
+            }
+        }
+        return all;
+    }
+
+    @Override
+    public @Nullable Overheard overheard() {
+        taps.catchUp();
+        synchronized (messages) {
+            return nodes.size() < 2
+                    ? null
+                    : messages.overheard(transcript.encodings(), transcript.firstProblem());
+        }
+    }
+
+    @Override
+    public void close() {
+        taps.close();
+        synchronized (messages) {
+            try {
+                recording.close();
+            } catch (IOException | UncheckedIOException e) {
+                // The run's other files meet the same full disk, and report it.
+            }
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package raft.harness.messages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+
+/** How the lab finds the meaning of messages, and when it refuses to judge them. */
+class UnderstandingTest {
+    private final Scene scene = new Scene("", false);
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "VOTE_REQUEST | {'Term':2,'CandidateID':1,'LastLogIdx':4,'LastLogTerm':1}",
+                "VOTE_REQUEST | {'candidateTerm':2,'candidateLastEntry':{'term':1,'index':4}}",
+                "VOTE_REQUEST | {'method':'Raft.RequestVote','params':[{'term':2}]}",
+                "VOTE_ANSWER |"
+                        + " {'type':'RequestVoteReply','data':{'term':'2','vote-granted':'True'}}",
+                "VOTE_ANSWER | {'type':'response_vote','term':2}",
+                "PRE_VOTE | {'type':'RequestPreVote','term':2,'lastLogIndex':4,'lastLogTerm':1}",
+                "PRE_VOTE | {'isPreVote':true,'term':2,'lastLogIndex':4,'lastLogTerm':1}",
+                "APPEND | {'leaderTerm':2,'previousLog':{'term':1,'index':4},'entries':[]}",
+                "APPEND | {'term':2,'prefix_len':4,'prefix_term':1,'suffix':[]}",
+                "APPEND_ANSWER | {'current_term':2,'is_success':false}",
+                "SNAPSHOT | {'type':'InstallSnapshot','term':2,'lastLogIndex':4,'lastLogTerm':1}",
+                "OTHER | {'type':'forward','term':2,'command':{'prevLogIndex':4}}",
+                "OTHER | {'type':7,'term':2,'lastLogIndex':0,'prevLogIndex':0,'success':false}",
+            })
+    void usualNamesAreKnownInAnySpelling(Kind kind, String body) {
+        Said said = scene.say(1, 2, body);
+
+        assertThat(said.kind).isEqualTo(kind);
+        assertThat(said.term).isEqualTo(2);
+    }
+
+    @Test
+    void aTableGivesOtherNames() {
+        Scene named =
+                new Scene(
+                        "term = epoch # ours\n"
+                                + "last_log_index = last.1 - 1\n"
+                                + "lastLogTerm=last.0\n"
+                                + "voteGranted = type is 'aye'\n"
+                                + "other = heartbeat",
+                        false);
+
+        Said request = named.say(1, 2, "{'epoch':3,'last':[2,8]}");
+        assertThat(List.of(request.term, request.lastTerm, request.lastIndex))
+                .containsExactly(3L, 2L, 7L);
+        assertThat(named.say(2, 1, "{'type':'aye','epoch':3}").isYes()).isTrue();
+        assertThat(named.say(2, 1, "{'type':'heartbeat','epoch':3}").kind).isEqualTo(Kind.OTHER);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "term epoch | write the paper's name, '=' and your own",
+                "epoch = term | the lab does not know 'epoch'; left of '=' write one of term,",
+                "term = a or b | cannot read 'a or b'",
+                "entries = b | entries is named twice",
+            })
+    void aWrongLineOfTheTableIsNamed(String line, String problem) {
+        assertThatThrownBy(() -> Names.parse("entries = a\n" + line, "raft.names"))
+                .hasMessageStartingWith("raft.names, line 2: " + problem);
+    }
+
+    @Test
+    void unknownNamesProveNothingAndGetADraft() throws Exception {
+        scene.say(1, 2, "{'type':'feed','epoch':1,'after':0,'items':[{'e':1}]}");
+        scene.say(2, 1, "{'type':'fed','epoch':1,'fine':true}");
+        String draft = scene.messages.overheard(List.of(), "").draft();
+
+        assertThat(scene.reading()).contains("did not check any rule", "raft.names");
+        assertThat(draft)
+                .contains(
+                        "(not understood) {type: \"fed\"",
+                        "# term = epoch or after\n",
+                        "# entries = items\n",
+                        "# success = fine\n");
+        assertThat(Names.parse(draft, "draft").source(Name.TERM)).isNull();
+    }
+
+    @Test
+    void aFindingWaitsForTheConfirmation() {
+        scene.elect(2, 1, 0, 0, 3);
+        scene.elect(1, 1, 0, 0, 3);
+        assertThat(scene.broken()).isEmpty();
+        scene.beginCalmly();
+
+        assertThat(scene.broken()).singleElement().asString().startsWith("one vote per term");
+    }
+
+    private void voteTwiceWith(Scene cluster, String field) {
+        cluster.beginCalmly();
+        for (int candidate : new int[] {3, 4}) {
+            cluster.grant(
+                    cluster.say(
+                            candidate, 2, "{'term':2,'lastLogIndex':3,'lastLogTerm':1,%s}", field));
+        }
+    }
+
+    @Test
+    void anUnexplainedFlagTurnsTheVotesOffUntilTheUserExplainsIt() {
+        voteTwiceWith(scene, "'trial':true");
+        assertThat(scene.broken()).isEmpty();
+        assertThat(scene.reading())
+                .contains("may mean a pre-vote; if it does not, write 'ignore = trial'");
+
+        Scene told = new Scene("ignore = trial", false);
+        voteTwiceWith(told, "'trial':true");
+        assertThat(told.broken()).hasSize(1);
+    }
+
+    @Test
+    void aSecondTypeOfRequestTurnsTheVotesOff() {
+        scene.ask(3, 2, 0, 0, 0);
+        voteTwiceWith(scene, "'type':'canvass'");
+
+        assertThat(scene.broken()).isEmpty();
+    }
+
+    @Test
+    void severalGroupsOnOnePortTurnAllRulesOff() {
+        scene.beginCalmly();
+        for (int shard : new int[] {1, 2}) {
+            scene.say(2, 3, "{'term':1,'prevLogIndex':0,'entries':[],'shard':%d}", shard);
+        }
+
+        assertThat(scene.broken()).isEmpty();
+        assertThat(scene.reading()).contains("'shard' may tell several Raft groups apart");
+    }
+
+    @Test
+    void heartbeatsOfFollowersMakeNoLeaders() {
+        scene.beginCalmly();
+        scene.say(2, 3, "{'type':'heartbeat','term':1}");
+
+        assertThat(scene.broken()).isEmpty();
+    }
+
+    @Test
+    void aVoteThatGoesToAllNodesCountsOnlyForTheNodeThatItNames() {
+        scene.beginCalmly();
+        String request = "{'sender':'s%d','term':2,'lastLogIndex':3,'lastLogTerm':1}";
+        scene.say(3, 2, request, 3);
+        scene.say(4, 2, request, 4);
+        scene.say(2, 3, "{'receiver':'s3','term':2,'voteGranted':true}");
+        scene.say(2, 4, "{'receiver':'s3','term':2,'voteGranted':true}");
+
+        assertThat(scene.broken()).isEmpty();
+    }
+
+    @Test
+    void aCommitIndexMayBeACountOfEntries() {
+        scene.elect(1, 1, -1, 0, 2, 3);
+        for (int count = 0; count < 8; count++) {
+            for (int follower = 2; follower <= 3; follower++) {
+                scene.accept(scene.append(1, follower, 1, count - 1, Math.min(count, 1), 0, count));
+                scene.accept(scene.append(1, follower, 1, count - 1, Math.min(count, 1), 1, count));
+            }
+        }
+
+        assertThat(scene.reading()).endsWith("commits");
+        assertThat(scene.broken()).isEmpty();
+    }
+
+    @Test
+    void learnersDoNotRaiseTheMajority() {
+        scene.elect(1, 1, 0, 0, 2, 3);
+        for (int follower = 2; follower <= 5; follower++) {
+            scene.accept(scene.append(1, follower, 1, 0, 0, 1, 0));
+        }
+        scene.elect(2, 2, 1, 1, 3);
+        scene.append(2, 4, 2, 1, 1, 0, 0);
+
+        assertThat(scene.broken()).isEmpty();
+    }
+}
