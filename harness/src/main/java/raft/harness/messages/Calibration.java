@@ -22,6 +22,7 @@ final class Calibration {
 
     private int growthCount;
     private int idleCount;
+    private boolean hasIdleAppends;
 
     /** The index that an entry gives itself, minus its place behind prevLogIndex. */
     private long entryShift = Said.NONE;
@@ -99,13 +100,13 @@ final class Calibration {
     /**
      * An idle leader has committed its whole log. That shows what its commit index means.
      *
+     * @param append begins at the end of all that the leader has sent
      * @param rightful the highest index that a leader had the right to commit
      */
-    void sawCommit(Reign reign, Said append, long rightful) {
-        if (append.prevIndex != reign.highest
-                || append.prevIndex == Said.NONE
-                || append.hasEntries()) {
-            return;
+    void sawCommit(Said append, long rightful) {
+        hasIdleAppends |= !append.hasEntries();
+        if (hasIdleAppends && append.hasEntries()) {
+            return; // A leader with a bug may commit the new entries at once.
         }
         long shift = append.commit - append.prevIndex;
         if (shift == 1 && commitShift == 0) {

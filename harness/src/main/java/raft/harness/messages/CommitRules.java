@@ -59,13 +59,18 @@ final class CommitRules {
                         .orElse(Said.NONE);
     }
 
-    void appends(Reign reign, Said append) {
+    /**
+     * @param continuesLog whether the append begins at the highest index that its leader has sent
+     */
+    void appends(Reign reign, Said append, boolean continuesLog) {
         keepsCommitted(reign, append);
         Said before = reign.committing;
         if (append.commit == Said.NONE) {
             return;
         }
-        calibration.sawCommit(reign, append, rightful);
+        if (continuesLog) {
+            calibration.sawCommit(append, rightful);
+        }
         if (before != null && append.commit <= before.commit) {
             return;
         }

@@ -44,15 +44,13 @@ final class Pairing {
     /** Notes a message of the asking node. */
     void sent(Said request) {
         if (!request.id.isEmpty()) {
+            // A new process may use the IDs of an old one, but asks in a higher term.
             Said before = byId.remove(request.id);
             idsAreUnique &=
                     before == null
-                            || before.life != request.life
+                            || before.term != request.term
                             || before.body.equals(request.body);
-            // A new process may use the IDs of an old one, whose answers can still come.
-            if (before == null || before.term != request.term || before.body.equals(request.body)) {
-                put(byId, request.id, request);
-            }
+            put(byId, request.id, request);
         }
     }
 
@@ -139,6 +137,7 @@ final class Pairing {
 
     private List<Said> counted(Said answer) {
         boolean hasTerm = answer.term != Said.NONE;
+        counts &= !answer.mayBeVote;
         if (answer.life != life) {
             counts &= answer.lifeWhenSeen != life;
             return List.of();

@@ -150,8 +150,9 @@ public final class RaftMessages {
         Receiver receiver = at(said.to);
         switch (said.kind) {
             case VOTE_REQUEST -> elections.requestArrived(said);
-            case VOTE_ANSWER -> {
-                if (!Boolean.FALSE.equals(said.yes)) {
+            case VOTE_ANSWER, APPEND_ANSWER -> {
+                boolean mayBeVote = said.kind == Kind.VOTE_ANSWER || said.mayBeVote;
+                if (mayBeVote && !Boolean.FALSE.equals(said.yes)) {
                     elections.voteArrived(said);
                 }
             }
@@ -194,6 +195,7 @@ public final class RaftMessages {
                 deviations.beatsUnelected(append);
             }
         }
+        boolean continuesLog = append.prevIndex == reign.highest && append.prevIndex != Said.NONE;
         if (!reign.learn(append)) {
             reading.stop(
                     Aspect.LOGS,
@@ -205,7 +207,7 @@ public final class RaftMessages {
         }
         calibration.sawAppend(append);
         calibration.sawElected(reign, candidacy);
-        commits.appends(reign, append);
+        commits.appends(reign, append, continuesLog);
         at(append.from).acknowledged.mayCompact(append.commit);
     }
 

@@ -68,6 +68,9 @@ public final class Said {
     /** Whether a vote is granted or an append succeeded; null if the message does not say. */
     @Nullable Boolean yes;
 
+    /** Whether it is read as the answer to an append, although a vote may look the same. */
+    boolean mayBeVote;
+
     /** The ID of a request, and the ID that an answer names; "" if there is none. */
     String id = "";
 

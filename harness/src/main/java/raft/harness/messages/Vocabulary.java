@@ -54,6 +54,9 @@ final class Vocabulary {
     private final Map<String, Meaning> meanings = new HashMap<>();
     private final Map<String, TypeWords> types = new HashMap<>();
 
+    /** Whether the answers to requests for votes are known to differ from those to appends. */
+    private boolean votesHaveOwnField;
+
     Vocabulary(Names names) {
         this.names = names;
     }
@@ -115,6 +118,15 @@ final class Vocabulary {
         said.kind = isFlagged && isAboutVotes ? Kind.PRE_VOTE : kind;
         said.mentionsSnapshot |= kind == Kind.SNAPSHOT;
         fill(said, found, result);
+        if (said.kind == Kind.VOTE_ANSWER) {
+            votesHaveOwnField = found.containsKey(Name.VOTE_GRANTED) || !said.type.isEmpty();
+        }
+        said.mayBeVote =
+                said.kind == Kind.APPEND_ANSWER
+                        && said.request == null
+                        && said.match == Said.NONE
+                        && (said.label + said.type).isEmpty()
+                        && !votesHaveOwnField;
     }
 
     private boolean holdsData(Field field) {

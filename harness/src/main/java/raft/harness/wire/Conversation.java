@@ -72,9 +72,7 @@ final class Conversation implements Connection.Listener {
         }
         Stream stream = streams.get(side);
         if (stream == null || segment.resets()) {
-            if (segment.dataLength() > 0 && !segment.resets()) {
-                transcript.missed("the lab missed the start of a connection");
-            }
+
             return () -> {};
         }
         long end = stream.position(segment) + segment.dataLength();

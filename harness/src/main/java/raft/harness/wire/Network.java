@@ -29,6 +29,8 @@ final class Network {
     /** The earliest life of each node whose datagrams can still be on their way. */
     private final Map<ObservedNode, Integer> datagramLives = new HashMap<>();
 
+    private boolean hasOverflowed;
+
     Network(Decoders decoders, Transcript transcript) {
         this.decoders = decoders;
         this.transcript = transcript;
@@ -55,10 +57,12 @@ final class Network {
                 && !packet.acknowledges()
                 && (known == null || !known.wasOpenedBy(packet))) {
             known = new Conversation(from, destination, packet, decoders, transcript);
+            hasOverflowed |= open.size() == OPEN_MAX;
             open.put(ends, known);
         }
         if (known == null) {
-            if (packet.dataLength() > 0) {
+            // Otherwise it is a stray copy, to which address translation gave another port.
+            if (hasOverflowed && packet.dataLength() > 0) {
                 transcript.missed("the nodes use more connections than the lab can follow");
             }
             return () -> {};

@@ -129,10 +129,13 @@ final class Packet {
         return Arrays.copyOfRange(bytes, dataStart(), end());
     }
 
-    /** Returns whether this datagram is a copy of another with the same fingerprint. */
+    /**
+     * Returns whether this datagram is a copy of another with the same fingerprint. Address
+     * translation may give a copy another source port.
+     */
     boolean hasDataOf(Packet other) {
         return source() == other.source()
-                && sourcePort() == other.sourcePort()
+
                 // Without an ID, a node's own repetition looks like a copy.
                 && id() != 0
                 && Arrays.equals(

@@ -173,6 +173,24 @@ class UnderstandingTest {
     }
 
     @Test
+    void anUnpairedSuccessMayBeAVoteIfVotesLookTheSame() {
+        String success = "{'term':%d,'success':true}";
+        for (int term = 1; term <= 2; term++) {
+            for (int voter : new int[] {3, 4}) {
+                Said request = scene.ask(term, voter, term, 0, 0);
+                scene.deliver(
+                        term == 1
+                                ? scene.answer(request, success, term)
+                                : scene.write(voter, term, success, term));
+            }
+            scene.append(term, 3, term, 0, 0, 0, 0);
+        }
+
+        assertThat(scene.reading()).contains("checked one leader per term, votes");
+        assertThat(scene.broken()).isEmpty();
+    }
+
+    @Test
     void learnersDoNotRaiseTheMajority() {
         scene.elect(1, 1, 0, 0, 2, 3);
         for (int follower = 2; follower <= 5; follower++) {
