@@ -33,8 +33,8 @@ public record Overheard(Reading reading, List<Judgment> broken, String draft) {
      * @param count how many it decoded
      * @param checked what it checked until the end, for example "votes"
      * @param unchecked what it did not check, each with the reason and perhaps a remedy
-     * @param checkedShare the share of the time from the first to the last message in which all
-     *     rules were on
+     * @param checkedShare the share of the time in which all rules were on, from the first fault,
+     *     or else from the first message
      */
     public record Reading(
             List<String> encodings,

@@ -91,7 +91,7 @@ final class AcknowledgedRules {
                 && memories.bind(before.answer, answer)
                 && (reign.term < before.reign.term
                         || (reign.term == before.reign.term && index <= before.index))) {
-            if (reign.term == before.reign.term && index < before.index) {
+            if (reign.term == before.reign.term && index < before.index && index > 0) {
                 before.shorter = request;
             }
         } else if (request.hasEntries() && index > request.prevIndex) {

@@ -1,5 +1,7 @@
 package raft.harness.messages;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /** A part of what messages can show. A rule is checked only if its aspects are confirmed. */
@@ -31,6 +33,16 @@ enum Aspect {
     Aspect(String words, String... names) {
         this.words = words;
         this.names = List.of(names);
+    }
+
+    /** Returns the aspect without which this one means nothing. */
+    @Nullable Aspect base() {
+        return switch (this) {
+            case VOTES, LOGS -> LEADERS;
+            case CANDIDATES -> VOTES;
+            case COMMITS -> LOGS;
+            default -> null;
+        };
     }
 
     boolean needsConfirmation() {

@@ -107,7 +107,6 @@ final class Deviations {
                 Aspect.VOTES,
                 "the field '%s' in requests for votes may mean a pre-vote; if it does not, write 'ignore = %s'"
                         .formatted(path, path));
-        reading.doubt(Aspect.CANDIDATES, reading.whyOff(Aspect.VOTES));
     }
 
     private void appends(Said append) {

@@ -53,6 +53,7 @@ public final class RaftMessages {
     private final Map<ObservedNode, Long> ambitions = new HashMap<>();
 
     private final boolean rejectsOnlyMismatches;
+    private boolean mayRefuse;
     private long eventCount;
 
     /**
@@ -85,6 +86,11 @@ public final class RaftMessages {
     public void damaged(ObservedNode node) {
         memories.mayForget(node);
         reading.stop(Aspect.MEMORY, "a fault damaged the disk of " + node);
+    }
+
+    /** Notes that a fault lets writes to a disk fail. A follower may then reject any append. */
+    public void disksFail() {
+        mayRefuse = true;
     }
 
     public void membersChange() {
@@ -220,6 +226,10 @@ public final class RaftMessages {
             // The first append may name no previous entry.
             reign.delivered.merge(append.to, (long) append.entries.size(), Math::max);
         }
+        if (append.entries.isMissingNode() && append.hasData && reign != null) {
+            reign.delivered.put(append.to, Long.MAX_VALUE);
+            receiver.matching.mayHaveUpTo(Long.MAX_VALUE);
+        }
         receiver.isBusy = receiver.newestAppend != null && !receiver.newestAppend.isAnswered;
         receiver.newestAppend = append;
         receiver.acknowledged.mayCompact(append.commit);
@@ -269,7 +279,7 @@ public final class RaftMessages {
             }
             if (answer.isYes()) {
                 accepts(reign, request, answer, requests.size() == 1);
-            } else if (rejectsOnlyMismatches || wasAlone) {
+            } else if (rejectsOnlyMismatches || (wasAlone && !mayRefuse)) {
                 follower.acknowledged.rejects(request, answer, rejectsOnlyMismatches);
             }
         }

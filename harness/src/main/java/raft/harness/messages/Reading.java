@@ -54,19 +54,22 @@ final class Reading {
 
     /** Returns whether rules that need this aspect are checked now. */
     boolean isOn(Aspect aspect) {
-        return isTrusted(aspect) && !stopped.containsKey(aspect);
+        Aspect base = aspect.base();
+        return isTrusted(aspect) && !stopped.containsKey(aspect) && (base == null || isOn(base));
     }
 
     private boolean isTrusted(Aspect aspect) {
+        Aspect base = aspect.base();
         return !doubted.containsKey(aspect)
-                && (!aspect.needsConfirmation()
-                        || (confirmed.contains(aspect)
-                                && (aspect == Aspect.LEADERS || isTrusted(Aspect.LEADERS))));
+                && (!aspect.needsConfirmation() || confirmed.contains(aspect))
+                && (base == null || isTrusted(base));
     }
 
     /** Returns why an aspect is off, or "" if it is on or was never confirmed. */
     String whyOff(Aspect aspect) {
-        return doubted.getOrDefault(aspect, stopped.getOrDefault(aspect, ""));
+        Aspect base = aspect.base();
+        String own = doubted.getOrDefault(aspect, stopped.getOrDefault(aspect, ""));
+        return own.isEmpty() && base != null ? whyOff(base) : own;
     }
 
     /**

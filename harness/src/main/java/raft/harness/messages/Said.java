@@ -86,6 +86,9 @@ public final class Said {
     /** Whether a field or the type is named after snapshots. */
     boolean mentionsSnapshot;
 
+    /** Whether it has a field of data, in which entries may hide. */
+    boolean hasData;
+
     /** The plain values whose meaning the lab does not know, by path. */
     final Map<String, JsonNode> unexplained = new HashMap<>();
 

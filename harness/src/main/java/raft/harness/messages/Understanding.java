@@ -26,6 +26,7 @@ public final class Understanding {
 
     private long firstMillis;
     private long lastMillis;
+    private boolean wasCalm;
 
     /** For how long all rules were on. */
     private long checkedMillis;
@@ -36,7 +37,13 @@ public final class Understanding {
     }
 
     void see(Said said) {
-        firstMillis = messageCount++ == 0 ? said.millis : firstMillis;
+        messageCount++;
+        if (messageCount == 1 || (wasCalm && !reading.isCalm())) {
+            firstMillis = said.millis;
+            lastMillis = said.millis;
+            checkedMillis = 0;
+            wasCalm = reading.isCalm();
+        }
         if (isComplete() && reading.isOn(Aspect.COMPLETE) && reading.isOn(Aspect.MEMBERS)) {
             checkedMillis += Math.max(0, said.millis - lastMillis);
         }

@@ -57,6 +57,8 @@ final class Vocabulary {
     /** Whether the answers to requests for votes are known to differ from those to appends. */
     private boolean votesHaveOwnField;
 
+    private boolean answersComeAlone;
+
     Vocabulary(Names names) {
         this.names = names;
     }
@@ -74,6 +76,7 @@ final class Vocabulary {
                 isExplained |= take(name, value, found);
             }
             said.mentionsSnapshot |= meaning.isSnapshot && isSet(value);
+            said.hasData |= meaning.role == Role.DATA && !value.isObject() && isSet(value);
             if (value.isContainer() || value.isNull()) {
                 continue;
             }
@@ -113,11 +116,16 @@ final class Vocabulary {
                         || found.containsKey(Name.LAST_LOG_TERM))) {
             said.request = null; // Both ends may start an exchange on this connection.
         }
+        if (isReceipt(said, found)) {
+            return;
+        }
         Kind kind = kind(said, found);
         boolean isAboutVotes = kind == Kind.VOTE_REQUEST || kind == Kind.VOTE_ANSWER;
         said.kind = isFlagged && isAboutVotes ? Kind.PRE_VOTE : kind;
         said.mentionsSnapshot |= kind == Kind.SNAPSHOT;
         fill(said, found, result);
+        answersComeAlone |=
+                said.kind == Kind.APPEND_ANSWER && !said.isAnswer && said.term != Said.NONE;
         if (said.kind == Kind.VOTE_ANSWER) {
             votesHaveOwnField = found.containsKey(Name.VOTE_GRANTED) || !said.type.isEmpty();
         }
@@ -127,6 +135,13 @@ final class Vocabulary {
                         && said.match == Said.NONE
                         && (said.label + said.type).isEmpty()
                         && !votesHaveOwnField;
+    }
+
+    /** A program may send its answers as requests, and confirm each message with a mere "ok". */
+    private boolean isReceipt(Said said, Map<Name, JsonNode> found) {
+        return said.isAnswer
+                && !found.containsKey(Name.TERM)
+                && (answersComeAlone || (said.body.isObject() && said.body.isEmpty()));
     }
 
     private boolean holdsData(Field field) {
@@ -163,10 +178,12 @@ final class Vocabulary {
                 List.of(Name.values()).stream().filter(name -> isGiven(name, path)).toList();
         List<Name> known = given.isEmpty() ? usual(joined) : given;
         Role role =
-                List.of(Role.values()).stream()
-                        .filter(one -> one.names.matcher(word).matches())
-                        .findFirst()
-                        .orElseThrow();
+                path.equals("0") && field.value().isString()
+                        ? Role.TYPE
+                        : List.of(Role.values()).stream()
+                                .filter(one -> one.names.matcher(word).matches())
+                                .findFirst()
+                                .orElseThrow();
         return new Meaning(
                 known.isEmpty() ? usual(word) : known,
                 role,
@@ -314,6 +331,11 @@ final class Vocabulary {
             case VOTE_ANSWER -> {
                 said.yes =
                         yes(found.getOrDefault(Name.VOTE_GRANTED, found.get(Name.SUCCESS)), result);
+                if (said.isYes()
+                        && said.term == Said.NONE
+                        && !found.containsKey(Name.VOTE_GRANTED)) {
+                    said.yes = null; // It may only say that the request has arrived.
+                }
                 if (said.yes == null && isBareVote(said, result)) {
                     said.yes = true;
                 }

@@ -75,6 +75,13 @@ final class Conversation implements Connection.Listener {
 
             return () -> {};
         }
+        Stream opposite = streams.get(side == Side.CALLER ? Side.LISTENER : Side.CALLER);
+        if (opposite != null
+                && segment.acknowledges()
+                && !segment.opens()
+                && !opposite.acknowledged(segment.acknowledged())) {
+            transcript.missed("the lab missed a part of a connection");
+        }
         long end = stream.position(segment) + segment.dataLength();
         if (!stream.add(
                 segment, (bytes, from, length) -> read(side, stream, bytes, from, length))) {

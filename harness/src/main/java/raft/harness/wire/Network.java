@@ -46,7 +46,7 @@ final class Network {
         Transcript.Port source = new Transcript.Port(from, packet.sourcePort());
         Transcript.Port destination = new Transcript.Port(to, packet.destinationPort());
         if (packet.protocol() == Packet.UDP) {
-            return datagram(from, destination, packet);
+            return packet.dataLength() == 0 ? () -> {} : datagram(from, destination, packet);
         }
         Ends ends =
                 from.number() < to.number()

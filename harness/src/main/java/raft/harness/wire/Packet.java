@@ -96,6 +96,10 @@ final class Packet {
         return fields.getInt(headerEnd() + 4);
     }
 
+    int acknowledged() {
+        return fields.getInt(headerEnd() + 8);
+    }
+
     private boolean has(int flag) {
         return (bytes[headerEnd() + 13] & flag) != 0;
     }

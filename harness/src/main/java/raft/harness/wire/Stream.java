@@ -42,11 +42,23 @@ final class Stream {
         return readCount + ahead;
     }
 
+    /**
+     * Takes the receiver's acknowledgement. Returns false if it is for bytes that the lab lacks.
+     */
+    boolean acknowledged(int sequence) {
+        int ahead = sequence - 1 - opening - (int) readCount;
+        arrivedUpTo(readCount + ahead);
+        return ahead <= 1; // The end of a stream counts as a byte.
+    }
+
     /** Takes a segment. Returns false if too much is waiting to go on. */
     boolean add(Packet segment, Reader reader) {
         long position = position(segment);
         if (segment.closes()) {
             length = position + segment.dataLength();
+        }
+        if (segment.dataLength() == 0) {
+            return true;
         }
         Packet rival = early.get(position);
         if (rival == null || rival.dataLength() < segment.dataLength()) {

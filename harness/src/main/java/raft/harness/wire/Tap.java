@@ -36,11 +36,17 @@ final class Tap {
         /** Takes each arrival; null until the packet has had its turn. */
         @Nullable Runnable onArrival;
 
+        /** An earlier segment with the same fingerprint. An arrival may be that of either. */
+        @Nullable Sighting twin;
+
         Sighting(Packet packet) {
             this.packet = packet;
         }
 
         void arrive() {
+            if (twin != null) {
+                twin.arrive();
+            }
             if (arrivedCount < copyCount) {
                 arrivedCount++;
                 if (onArrival != null) {
@@ -160,12 +166,11 @@ final class Tap {
             return;
         }
         boolean isDatagram = packet.protocol() == Packet.UDP;
-        if (isDatagram
-                ? CutRules.isProbePort(packet.destinationPort())
-                : packet.dataLength() == 0
-                        && !packet.opens()
-                        && !packet.closes()
-                        && !packet.resets()) {
+        if (isDatagram && CutRules.isProbePort(packet.destinationPort())) {
+            return;
+        }
+        if (packet.dataLength() == 0) {
+            waiting.add(new Sighting(packet));
             return;
         }
         Sighting original = recent.get(packet.fingerprint());
@@ -175,6 +180,7 @@ final class Tap {
             return;
         }
         Sighting sighting = new Sighting(packet);
+        sighting.twin = original == null || original.twin == null ? original : original.twin;
         recent.put(packet.fingerprint(), sighting);
         round.add(sighting);
         waiting.add(sighting);

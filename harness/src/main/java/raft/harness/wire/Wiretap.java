@@ -116,10 +116,13 @@ public final class Wiretap implements Eavesdropper {
                     .filter(nodes::containsKey)
                     .map(nodes::get)
                     .forEach(messages::damaged);
-            if (action instanceof FaultAction.AddVoter
-                    || action instanceof FaultAction.RemoveVoter
-                    || action instanceof FaultAction.ReplaceVoter) {
+            if (action instanceof FaultAction.Membership) {
                 messages.membersChange();
+            }
+            if (action instanceof FaultAction.FullDisk
+                    || action instanceof FaultAction.DiskErrors
+                    || action instanceof FaultAction.FailedSync) {
+                messages.disksFail();
             }
             if (action instanceof FaultAction.Packets) {
                 holding.add(fault);
