@@ -23,6 +23,7 @@ final class Calibration {
     private int growthCount;
     private int idleCount;
     private boolean hasIdleAppends;
+    private boolean wasAhead;
 
     /** The index that an entry gives itself, minus its place behind prevLogIndex. */
     private long entryShift = Said.NONE;
@@ -105,10 +106,11 @@ final class Calibration {
      */
     void sawCommit(Said append, long rightful) {
         hasIdleAppends |= !append.hasEntries();
-        if (hasIdleAppends && append.hasEntries()) {
+        long shift = append.commit - append.prevIndex;
+        wasAhead |= shift == 1;
+        if (hasIdleAppends && append.hasEntries() && wasAhead) {
             return; // A leader with a bug may commit the new entries at once.
         }
-        long shift = append.commit - append.prevIndex;
         if (shift == 1 && commitShift == 0) {
             commitShift = 1;
             if (reading.isOn(Aspect.COMMITS)) {

@@ -27,6 +27,7 @@ public final class RaftMessages {
         boolean isBusy;
 
         @Nullable Said newestAppend;
+        long heardTerm = Said.NONE;
 
         Receiver(ObservedNode node) {
             acknowledged = new AcknowledgedRules(node, reading, reigns, memories, calibration);
@@ -113,6 +114,8 @@ public final class RaftMessages {
     public void sent(Said said) {
         said.seenAt = ++eventCount;
         said.lifeWhenSeen = said.from.life;
+        said.heardTerm =
+                Math.max(at(said.from).heardTerm, ambitions.getOrDefault(said.from, Said.NONE));
         vocabulary.read(said);
         if (said.request == null && !said.repliesTo.isEmpty()) {
             Said named = at(said.from).from(said.to).named(said);
@@ -154,6 +157,9 @@ public final class RaftMessages {
     public void arrived(Said said) {
         said.arrivedAt = said.arrivedAt == 0 ? ++eventCount : said.arrivedAt;
         Receiver receiver = at(said.to);
+        if (said.kind == Kind.APPEND || said.kind == Kind.SNAPSHOT) {
+            receiver.heardTerm = Math.max(receiver.heardTerm, said.term);
+        }
         switch (said.kind) {
             case VOTE_REQUEST -> elections.requestArrived(said);
             case VOTE_ANSWER, APPEND_ANSWER -> {
@@ -201,6 +207,9 @@ public final class RaftMessages {
                 deviations.beatsUnelected(append);
             }
         }
+        if (append.mayBeDeposed()) {
+            return;
+        }
         boolean continuesLog = append.prevIndex == reign.highest && append.prevIndex != Said.NONE;
         if (!reign.learn(append)) {
             reading.stop(
@@ -234,6 +243,9 @@ public final class RaftMessages {
         receiver.newestAppend = append;
         receiver.acknowledged.mayCompact(append.commit);
         receiver.matching.arrived(append);
+        if (append.mayBeDeposed()) {
+            receiver.acknowledged.reached(append, append.heardTerm);
+        }
         if (append.prevIndex == Said.NONE || append.mentionsSnapshot) {
             mayBringEntries(append, receiver);
         } else {
@@ -279,7 +291,8 @@ public final class RaftMessages {
             }
             if (answer.isYes()) {
                 accepts(reign, request, answer, requests.size() == 1);
-            } else if (rejectsOnlyMismatches || (wasAlone && !mayRefuse)) {
+            } else if (!request.mayBeDeposed()
+                    && (rejectsOnlyMismatches || (wasAlone && !mayRefuse))) {
                 follower.acknowledged.rejects(request, answer, rejectsOnlyMismatches);
             }
         }

@@ -48,6 +48,12 @@ public final class Said {
     long arrivedAt;
     boolean isAnswered;
 
+    /**
+     * The highest term in which the sender's log may have changed. A thread of a deposed leader may
+     * still send an append of its old term, with the log and the commit index of a later one.
+     */
+    long heardTerm = NONE;
+
     Kind kind = Kind.OTHER;
 
     /** The program's own word for the kind, or "". */
@@ -151,6 +157,10 @@ public final class Said {
             json.putRawValue("body", new RawValue(whole));
         }
         return json.toString();
+    }
+
+    boolean mayBeDeposed() {
+        return heardTerm > term;
     }
 
     boolean isYes() {

@@ -413,6 +413,18 @@ one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted
     }
 
     @Test
+    void aThreadOfADeposedLeaderMaySendTheLogOfItsSuccessor() {
+        scene.elect(2, 2, 3, 1, 1, 3);
+        scene.accept(scene.append(2, 1, 2, 3, 1, 2, 3));
+        scene.accept(scene.append(2, 3, 2, 3, 1, 2, 3));
+        scene.say(1, 4, "{'term':1,'prevLogIndex':3,'entries':[{'term':2}],'leaderCommit':5}");
+        scene.append(2, 4, 2, 3, 1, 2, 5);
+
+        assertBroken();
+        assertThat(scene.reading()).endsWith("commits");
+    }
+
+    @Test
     void twoEntriesForOneCommittedIndexAreNamed() {
         acknowledgeSeven();
         scene.accept(scene.append(1, 3, 1, 3, 1, 4, 3));

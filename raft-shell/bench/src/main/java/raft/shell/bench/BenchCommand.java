@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
         description = "Measure one part of the lab",
         subcommands = {
             BenchCommand.Harness.class,
+            CaptureBench.class,
             CheckerBench.class,
             HistoryBench.class,
             LauncherBench.class,
@@ -45,8 +46,8 @@ final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "choose what to measure: checker, harness, history, launcher, mistakes, node,"
-                        + " program, shell, sim or transactions");
+                "choose what to measure: capture, checker, harness, history, launcher, mistakes,"
+                        + " node, program, shell, sim or transactions");
     }
 
     /** {@code ./raft dev bench harness}. */
