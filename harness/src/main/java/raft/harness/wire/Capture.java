@@ -6,10 +6,8 @@ import raft.harness.messages.ObservedNode;
 
 import java.net.Inet4Address;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +25,7 @@ final class Capture {
     private final Transcript transcript;
     private final List<Tap> taps = new ArrayList<>();
     private final Map<Integer, ObservedNode> byAddress = new HashMap<>();
-    private final Map<Tap, Deque<Runnable>> asked = new HashMap<>();
+
     private final Queue<Mark> marks = new PriorityQueue<>(Comparator.comparingLong(Mark::nanos));
 
     Capture(Network network, Transcript transcript) {
@@ -43,9 +41,12 @@ final class Capture {
         return tap;
     }
 
-    /** Arranges an action for the moment at which a tap answers its next question. */
+    /**
+     * Arranges an action for the moment at which a tap answers its next question. Any thread may
+     * call it.
+     */
     void atNextMark(Tap tap, Runnable action) {
-        asked.computeIfAbsent(tap, _ -> new ArrayDeque<>()).add(action);
+        tap.actions.add(action);
     }
 
     /** Passes on all packets that no tap can precede any more. */
@@ -53,9 +54,9 @@ final class Capture {
         long until = Long.MAX_VALUE;
         for (Tap tap : taps) {
             until = Math.min(until, tap.completeUpTo);
-            Deque<Runnable> actions = asked.getOrDefault(tap, new ArrayDeque<>());
-            while (!tap.marks.isEmpty() && !actions.isEmpty()) {
-                marks.add(new Mark(tap.marks.removeFirst(), actions.removeFirst()));
+
+            while (!tap.marks.isEmpty() && !tap.actions.isEmpty()) {
+                marks.add(new Mark(tap.marks.removeFirst(), tap.actions.remove()));
             }
         }
         for (Tap tap = earliest(until); tap != null; tap = earliest(until)) {

@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /**
@@ -19,7 +20,10 @@ import java.util.function.Consumer;
  * which of them passed the firewall.
  */
 final class Tap {
-    private static final int HEADER_BYTES = 16;
+    static final int HEADER_BYTES = 16;
+    static final int LENGTH_AT = 4;
+    static final char MARK = 'M';
+
     private static final int RECORD_BYTES_MAX = 1 << 18;
     private static final int REMEMBERED_MAX = 8_192;
     private static final int IPV6_HEADER_BYTES = 40;
@@ -65,6 +69,9 @@ final class Tap {
     /** The times at which the tap has answered a question. */
     final Deque<Long> marks = new ArrayDeque<>();
 
+    /** What is to happen at these times. */
+    final Queue<Runnable> actions = new ConcurrentLinkedQueue<>();
+
     /** All packets up to this time have been read. */
     long completeUpTo;
 
@@ -104,7 +111,7 @@ final class Tap {
             return false;
         }
         int start = input.position();
-        int length = input.getInt(start + 4);
+        int length = input.getInt(start + LENGTH_AT);
         if (length < 0 || length > RECORD_BYTES_MAX) {
             throw new IllegalStateException("the capture at " + node + " is garbled");
         }
@@ -113,7 +120,7 @@ final class Tap {
 
     private void readRecord() {
         int start = input.position();
-        byte[] content = new byte[input.getInt(start + 4)];
+        byte[] content = new byte[input.getInt(start + LENGTH_AT)];
         input.position(start + HEADER_BYTES).get(content);
         take(
                 (char) input.get(start),
@@ -135,11 +142,11 @@ final class Tap {
                 roundBefore.forEach(Sighting::arrive);
                 round.forEach(Sighting::arrive);
             }
-            case 'W', 'M' -> {
+            case 'W', MARK -> {
                 completeUpTo = Math.max(completeUpTo, packet.nanos);
                 roundBefore = round;
                 round = new ArrayDeque<>();
-                if (type == 'M') {
+                if (type == MARK) {
                     marks.add(packet.nanos);
                 }
             }

@@ -22,9 +22,9 @@ import java.util.function.Consumer;
  */
 final class Taps implements AutoCloseable {
     private static final long BACKLOG_BYTES_MAX = 128 << 20;
-    private static final long ANSWER_SECONDS = 10;
+    private static final long ANSWER_SECONDS = 60;
 
-    private record Running(Tap tap, Shell shell) {}
+    private record Running(Tap tap, Shell shell, Answers answers) {}
 
     private final Capture capture;
     private final Consumer<String> missed;
@@ -51,10 +51,14 @@ final class Taps implements AutoCloseable {
         synchronized (lock) {
             tap = capture.add(node, address);
         }
-        running.put(node, new Running(tap, shell));
+        Answers answers = new Answers();
+        running.put(node, new Running(tap, shell, answers));
         shell.become(
                 command,
-                output -> read(tap, output),
+                output -> {
+                    answers.scan(output);
+                    read(tap, output);
+                },
                 () -> giveUp("the program that captures packets does not run at " + node));
     }
 
@@ -85,42 +89,45 @@ final class Taps implements AutoCloseable {
     }
 
     /**
-     * Runs an action between the packets that were sent before this call and those sent after it.
-     * Returns when the action has run.
+     * Arranges an action between the packets that were sent before this call and those after it.
      */
     void now(ObservedNode node, Runnable action) {
         Running at = running.get(node);
         if (isOver || at == null) {
             return;
         }
-        CountDownLatch done = new CountDownLatch(1);
-        waiting.add(done);
+        CountDownLatch answered;
+        synchronized (at.answers) {
+            answered = at.answers.expect();
+            capture.atNextMark(at.tap, action);
+        }
         try {
-            synchronized (lock) {
-                capture.atNextMark(
-                        at.tap,
-                        () -> {
-                            action.run();
-                            done.countDown();
-                        });
-            }
             at.shell.ask();
-            if (!isOver && !done.await(ANSWER_SECONDS, TimeUnit.SECONDS)) {
-                giveUp("the capture fell behind by " + ANSWER_SECONDS + " s");
-            }
+            await(answered);
         } catch (IOException e) {
             giveUp("the program that captures packets does not run at " + node);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            giveUp("the lab was interrupted");
-        } finally {
-            waiting.remove(done);
         }
     }
 
     /** Waits until all packets so far have been read. */
     void catchUp() {
-        running.keySet().stream().findFirst().ifPresent(node -> now(node, () -> {}));
+        CountDownLatch done = new CountDownLatch(running.isEmpty() ? 0 : 1);
+        running.keySet().stream().findFirst().ifPresent(node -> now(node, done::countDown));
+        await(done);
+    }
+
+    private void await(CountDownLatch latch) {
+        waiting.add(latch);
+        try {
+            if (!isOver && !latch.await(ANSWER_SECONDS, TimeUnit.SECONDS)) {
+                giveUp("the capture fell behind by " + ANSWER_SECONDS + " s");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            giveUp("the lab was interrupted");
+        } finally {
+            waiting.remove(latch);
+        }
     }
 
     boolean areListening() {
@@ -136,7 +143,6 @@ final class Taps implements AutoCloseable {
             isOver = true;
             missed.accept(why);
         }
-        waiting.forEach(CountDownLatch::countDown);
         // A shell may be reporting its own end, and cannot wait for it.
         Thread.ofPlatform().daemon().start(this::close);
     }
@@ -144,6 +150,7 @@ final class Taps implements AutoCloseable {
     @Override
     public void close() {
         isOver = true;
+        waiting.forEach(CountDownLatch::countDown);
         reader.shutdownNow();
         List.copyOf(running.values()).forEach(one -> one.shell.close());
     }

@@ -22,6 +22,7 @@ final class Transcript {
     private final RaftMessages messages;
     private final Recording recording;
     private final Set<String> encodings = new LinkedHashSet<>();
+    private final Set<String> otherEncodings = new LinkedHashSet<>();
 
     /**
      * The ports that have carried messages of Raft, and those that have carried unreadable data.
@@ -52,8 +53,8 @@ final class Transcript {
         messages.sent(said);
         if (message.bytes() != null) {
             unreadable(port, "the body of a message has an unknown encoding");
-        } else if (said.isOfRaft() || encodings.isEmpty()) {
-            encodings.add(message.encoding());
+        } else if (!message.body().isEmpty()) {
+            (said.isOfRaft() ? encodings : otherEncodings).add(message.encoding());
         }
         if (said.isOfRaft() && ofRaft.put(port, true) == null && unreadable.containsKey(port)) {
             unreadable(port, unreadable.get(port));
@@ -92,7 +93,7 @@ final class Transcript {
     }
 
     List<String> encodings() {
-        return List.copyOf(encodings);
+        return List.copyOf(encodings.isEmpty() ? otherEncodings : encodings);
     }
 
     /** Returns the first reason for which data was not read, or "". */
