@@ -2,7 +2,11 @@ package raft.harness.decode;
 
 import org.jspecify.annotations.Nullable;
 
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** Collects the body of one HTTP/1 message. */
@@ -16,6 +20,9 @@ final class HttpBody {
         TRAILERS,
         DONE
     }
+
+    /** A larger body is not examined after each of its parts. */
+    private static final int EARLY_BYTES_MAX = 1 << 18;
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private State state;
@@ -44,14 +51,58 @@ final class HttpBody {
         return new HttpBody(mayEndWithClose ? State.UNTIL_CLOSE : State.DONE, 0);
     }
 
-    /** Returns the whole body, or null if more bytes are needed. */
+    /**
+     * Returns the whole body, or null if more bytes are needed. A receiver may act on a whole JSON
+     * value before the end of the body comes, so such a value is returned at once.
+     */
     byte @Nullable [] read(Input in) {
         while (state != State.DONE) {
-            if (!step(in)) {
+            int size = bytes.size();
+            boolean hasStepped = step(in);
+            if (state != State.DONE
+                    && bytes.size() > size
+                    && bytes.size() <= EARLY_BYTES_MAX
+                    && isWholeJson(bytes.toByteArray())) {
+                return takeBytes();
+            }
+            if (!hasStepped) {
                 return null;
             }
         }
-        return bytes.toByteArray();
+        return takeBytes();
+    }
+
+    private byte[] takeBytes() {
+        byte[] all = bytes.toByteArray();
+        bytes.reset();
+        return all;
+    }
+
+    private static boolean isWholeJson(byte[] text) {
+        int last = text.length - 1;
+        while (last > 0 && text[last] <= ' ') {
+            last--;
+        }
+        try {
+            return (text[0] == '{' || text[0] == '[')
+                    && (text[last] == '}' || text[last] == ']')
+                    && JsonMapper.shared().readTree(text).isContainer();
+        } catch (JacksonException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Skips what follows the value that {@link #read} has returned. Returns false if more is to
+     * come.
+     */
+    boolean skipRest(Input in) {
+        while (state != State.DONE && step(in)) {
+            Unreadable.unless(
+                    new String(takeBytes(), StandardCharsets.ISO_8859_1).isBlank(),
+                    "an HTTP body has several values");
+        }
+        return state == State.DONE;
     }
 
     private boolean step(Input in) {

@@ -29,6 +29,10 @@ final class HttpReader extends Reader {
 
     private long startPosition;
     private @Nullable HttpBody body;
+
+    /** The body of the previous message, whose end may still be to come. */
+    private @Nullable HttpBody finished;
+
     private String label = "";
 
     /** The reader of the protocol that has replaced HTTP. */
@@ -44,6 +48,10 @@ final class HttpReader extends Reader {
     @Override
     @Nullable Decoded next() {
         while (successor == null) {
+            if (finished != null && !finished.skipRest(in)) {
+                return null;
+            }
+            finished = null;
             if (start == null && !link.upgrade.isEmpty()) {
                 successor = upgraded();
                 continue;
@@ -63,6 +71,7 @@ final class HttpReader extends Reader {
             }
             Decoded message = bytes == null ? null : message(start, bytes);
             start = null;
+            finished = body;
             body = null;
             headers.clear();
             if (message != null) {

@@ -131,7 +131,13 @@ final class Conversation implements Connection.Listener {
                     exchanges.put(key, said);
                 }
             }
-            case ANSWER -> said.answers(message.exchange() < 0 ? null : exchanges.remove(key ^ 1));
+            case ANSWER -> {
+                Said asked = exchanges.remove(key ^ 1);
+                if (asked == null && message.exchange() >= 0 && !message.body().isMissingNode()) {
+                    transcript.unreadable(port, "an answer came before the end of its request");
+                }
+                said.answers(asked);
+            }
             case UNKNOWN -> {
                 Said asked = unanswered;
                 takesTurns &= (sender == Side.CALLER) == (asked == null);

@@ -183,6 +183,18 @@ class CaptureTest {
     }
 
     @Test
+    void aServerMayAnswerBeforeTheLastChunkOfARequest() throws IOException {
+        String request = "POST /a HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n7\r\n{\"n\":1}\r\n";
+        send(1, segment(0, 0, SYN, ""));
+        send(2, segment(1, 0, SYN | ACK, ""));
+        send(3, segment(0, 1, 0, request));
+        send(4, segment(1, 1, 0, "HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\n{\"n\":2}"));
+        send(5, segment(0, 1 + request.length(), 0, "0\r\n\r\n" + request.replace("1}", "3}")));
+
+        assertThat(recorded()).containsExactly("n1 1 x0", "n2 2 x0", "n1 3 x0");
+    }
+
+    @Test
     void aMessageThatAKillCutsOffIsNotMissed() throws IOException {
         send(1, segment(0, 0, SYN, ""));
         send(2, segment(0, 1, ACK | FIN, "{\"n\":1,\"term\":1,\"prevLogIndex\":0}\n{\"n\":"));
