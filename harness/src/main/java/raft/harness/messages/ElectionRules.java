@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -49,7 +50,7 @@ final class ElectionRules {
         this.memories = memories;
     }
 
-    private TreeMap<Long, Candidacy> candidacies(ObservedNode node) {
+    private NavigableMap<Long, Candidacy> candidacies(ObservedNode node) {
         return candidacies.computeIfAbsent(node, _ -> new TreeMap<>());
     }
 
@@ -130,7 +131,7 @@ final class ElectionRules {
     }
 
     void voteArrived(Said vote) {
-        TreeMap<Long, Candidacy> all = candidacies(vote.to);
+        NavigableMap<Long, Candidacy> all = candidacies(vote.to);
         Said request = vote.request;
         // A vote whose term is in doubt counts for the newest election.
         Candidacy candidacy =

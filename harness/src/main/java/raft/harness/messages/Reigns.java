@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -45,7 +46,7 @@ final class Reigns {
     }
 
     /** Forgets the oldest terms of a map. */
-    static void trim(TreeMap<Long, ?> byTerm) {
+    static void trim(NavigableMap<Long, ?> byTerm) {
         while (byTerm.size() > TERMS_MAX) {
             byTerm.pollFirstEntry();
         }

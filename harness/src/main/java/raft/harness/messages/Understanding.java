@@ -44,7 +44,11 @@ public final class Understanding {
             checkedMillis = 0;
             wasCalm = reading.isCalm();
         }
-        if (isComplete() && reading.isOn(Aspect.COMPLETE) && reading.isOn(Aspect.MEMBERS)) {
+        // Findings about candidates wait for their confirmation, so a late one loses nothing.
+        if (reading.isOn(Aspect.VOTES)
+                && reading.isOn(Aspect.COMMITS)
+                && reading.isOn(Aspect.COMPLETE)
+                && reading.isOn(Aspect.MEMBERS)) {
             checkedMillis += Math.max(0, said.millis - lastMillis);
         }
         lastMillis = Math.max(lastMillis, said.millis);
@@ -99,7 +103,9 @@ public final class Understanding {
                                 "any rule, because "
                                         + (isDeaf ? problem : "the lab saw no message"))
                         : unchecked(),
-                (double) checkedMillis / Math.max(1, lastMillis - firstMillis));
+                reading.isOn(Aspect.CANDIDATES)
+                        ? (double) checkedMillis / Math.max(1, lastMillis - firstMillis)
+                        : 0);
     }
 
     /** Returns, for each group of rules that is off, why, and how to turn it on. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Five nodes whose messages a test makes up. Nodes are numbered from 1. */
+@SuppressWarnings("AnnotateFormatMethod")
 final class Scene {
     final RaftMessages messages;
     private final List<ObservedNode> nodes =

@@ -44,11 +44,13 @@ class UnderstandingTest {
     void aTableGivesOtherNames() {
         Scene named =
                 new Scene(
-                        "term = epoch # ours\n"
-                                + "last_log_index = last.1 - 1\n"
-                                + "lastLogTerm=last.0\n"
-                                + "voteGranted = type is 'aye'\n"
-                                + "other = heartbeat",
+                        """
+                        term = epoch # ours
+                        last_log_index = last.1 - 1
+                        lastLogTerm=last.0
+                        voteGranted = type is 'aye'
+                        other = heartbeat
+                        """,
                         false);
 
         Said request = named.say(1, 2, "{'epoch':3,'last':[2,8]}");
