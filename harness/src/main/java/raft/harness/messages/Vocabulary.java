@@ -17,8 +17,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Finds the fields and the kind of a message, by the usual names and by those of the user. */
+/** Finds the fields of a message, by the usual names and by those of the user. */
 final class Vocabulary {
     private static final int PATHS_MAX = 10_000;
     private static final Pattern BARE_VOTE =
@@ -52,7 +53,7 @@ final class Vocabulary {
 
     private final Names names;
     private final Map<String, Meaning> meanings = new HashMap<>();
-    private final Map<String, TypeWords> types = new HashMap<>();
+    private final Kinds kinds;
 
     /** Whether the answers to requests for votes are known to differ from those to appends. */
     private boolean votesHaveOwnField;
@@ -61,6 +62,7 @@ final class Vocabulary {
 
     Vocabulary(Names names) {
         this.names = names;
+        this.kinds = new Kinds(names);
     }
 
     /** Fills in the fields and the kind of a message. */
@@ -119,7 +121,7 @@ final class Vocabulary {
         if (isReceipt(said, found)) {
             return;
         }
-        Kind kind = kind(said, found);
+        Kind kind = kinds.of(said, found);
         boolean isAboutVotes = kind == Kind.VOTE_REQUEST || kind == Kind.VOTE_ANSWER;
         said.kind = isFlagged && isAboutVotes ? Kind.PRE_VOTE : kind;
         said.mentionsSnapshot |= kind == Kind.SNAPSHOT;
@@ -174,13 +176,12 @@ final class Vocabulary {
         Field parent = field.parent();
         // previousLog.term is the term of the previous entry, not that of the message.
         String joined = parent == null ? word : Fields.plain(Fields.lastPart(parent.path())) + word;
-        List<Name> given =
-                List.of(Name.values()).stream().filter(name -> isGiven(name, path)).toList();
+        List<Name> given = Stream.of(Name.values()).filter(name -> isGiven(name, path)).toList();
         List<Name> known = given.isEmpty() ? usual(joined) : given;
         Role role =
                 path.equals("0") && field.value().isString()
                         ? Role.TYPE
-                        : List.of(Role.values()).stream()
+                        : Stream.of(Role.values())
                                 .filter(one -> one.names.matcher(word).matches())
                                 .findFirst()
                                 .orElseThrow();
@@ -198,7 +199,7 @@ final class Vocabulary {
     }
 
     private List<Name> usual(String word) {
-        return List.of(Name.values()).stream()
+        return Stream.of(Name.values())
                 .filter(name -> name != Name.ENTRY_TERM && names.source(name) == null)
                 .filter(name -> name.usual.matcher(word).matches())
                 .toList();
@@ -255,71 +256,6 @@ final class Vocabulary {
                         : value.canConvertToExactIntegral() && Math.abs(value.asDouble()) < 1e15;
         return isWhole ? LongNode.valueOf(value.asLong() + shift) : null;
     }
-
-    // ---- Kinds ----
-
-    private Kind kind(Said said, Map<Name, JsonNode> found) {
-        Said request = said.request;
-        if (request != null && (!said.onlyFollows || request.kind.answer() != Kind.OTHER)) {
-            return request.kind.answer();
-        }
-        for (String word : List.of(said.label, said.type)) {
-            Kind given = names.kind(word);
-            if (given != null) {
-                return given;
-            }
-        }
-        if (types.size() > PATHS_MAX) {
-            types.clear();
-        }
-        TypeWords words = types.computeIfAbsent(said.label + " " + said.type, TypeWords::of);
-        boolean asksVote =
-                found.containsKey(Name.LAST_LOG_INDEX) || found.containsKey(Name.LAST_LOG_TERM);
-        boolean appends = found.containsKey(Name.PREV_LOG_INDEX) || found.containsKey(Name.ENTRIES);
-        boolean votes = has(Name.VOTE_GRANTED, found);
-        boolean succeeds = has(Name.SUCCESS, found);
-        // With one structure for all messages, every message has every field.
-        boolean hasAll = asksVote && appends;
-        boolean answers = said.isAnswer || words.isAnswer() || ((votes || succeeds) && !hasAll);
-        if (!answers && !found.containsKey(Name.TERM) && words.topic() != Kind.PRE_VOTE) {
-            return Kind.OTHER;
-        }
-        if (words.topic() == Kind.OTHER && Fields.plain(said.label).matches(".*vote") && !answers) {
-            return Kind.VOTE_REQUEST; // As a type, "vote" may be the request or the answer.
-        }
-        if (words.topic() != Kind.OTHER) {
-            return answers ? words.topic().answer() : words.topic();
-        }
-        if (hasAll || said.mentionsSnapshot || words.isForClients()) {
-            return Kind.OTHER;
-        }
-        if (votes) {
-            return Kind.VOTE_ANSWER;
-        }
-        if (succeeds) {
-            // Without a term or an index, it may be the answer to a forwarded request.
-            return found.containsKey(Name.TERM) || found.containsKey(Name.MATCH_INDEX)
-                    ? Kind.APPEND_ANSWER
-                    : Kind.OTHER;
-        }
-        if (answers) {
-            return Kind.OTHER;
-        }
-        return found.containsKey(Name.PREV_LOG_INDEX)
-                ? Kind.APPEND
-                : found.containsKey(Name.LAST_LOG_INDEX) && found.containsKey(Name.LAST_LOG_TERM)
-                        ? Kind.VOTE_REQUEST
-                        : Kind.OTHER;
-    }
-
-    /** A test such as "type is vote" can be made on every message, so only a match counts. */
-    private boolean has(Name name, Map<Name, JsonNode> found) {
-        Names.Source source = names.source(name);
-        JsonNode value = found.get(name);
-        return value != null && (source == null || source.value() == null || value.asBoolean());
-    }
-
-    // ---- Values ----
 
     private void fill(Said said, Map<Name, JsonNode> found, JsonNode result) {
         said.term = number(Name.TERM, found);

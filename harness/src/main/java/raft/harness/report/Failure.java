@@ -75,7 +75,7 @@ public record Failure(Rule rule, String words, String node, long fromNanos, long
             found.add(
                     new Failure(
                             rule,
-                            finding + requirement(rule),
+                            withRequirement(finding, rule),
                             firstNamed(history.header().nodes(), finding),
                             rule.equals(Rules.AVAILABILITY) ? 0 : nanos,
                             nanos));
@@ -85,12 +85,15 @@ public record Failure(Rule rule, String words, String node, long fromNanos, long
 
     /** Returns whether a reason in results.json describes this failure. */
     boolean covers(String reason) {
-        return (reason + requirement(rule)).endsWith(words);
+        return withRequirement(reason, rule).endsWith(words);
     }
 
-    /** Returns what a rule requires, to be appended to a sentence; "" if that says nothing new. */
-    private static String requirement(Rule rule) {
-        return Rules.speaksForItself(rule) ? "" : ". " + rule.requirement();
+    /** Adds what a rule requires to the first line of a finding. Later lines quote messages. */
+    private static String withRequirement(String finding, Rule rule) {
+        int end = finding.indexOf('\n') < 0 ? finding.length() : finding.indexOf('\n');
+        return Rules.speaksForItself(rule)
+                ? finding
+                : finding.substring(0, end) + ". " + rule.requirement() + finding.substring(end);
     }
 
     private static String firstNamed(List<String> nodes, String words) {

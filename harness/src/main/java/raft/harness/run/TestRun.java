@@ -503,7 +503,6 @@ public final class TestRun {
     private void interpret(
             Cluster cluster, Interpreter.EventLog history, Witness nodes, BooleanSupplier isOver)
             throws InterruptedException {
-        startMillis = cluster.utcMillis();
         var logs = new NodeLogTail(folder.path());
         Interpreter interpreter =
                 new Interpreter(
@@ -535,6 +534,7 @@ public final class TestRun {
                         });
         record = interpreter.record();
         secondsToFirstOperation = secondsSinceProcessStart();
+        startMillis = cluster.utcMillis();
         try {
             interpreter.run();
             if (!endedEarly && !stopRequested.getAsBoolean()) {
