@@ -201,15 +201,24 @@ class RealTimeClusterTest {
         assertThat(cluster.brokenRules()).isEmpty();
     }
 
+    private static void pass(RealTimeCluster cluster, String from, String to, String type) {
+        ObjectNode body = Message.JSON.createObjectNode().put("type", type).put("term", 3);
+        if (type.endsWith("_res")) {
+            body.put("vote_granted", true);
+        }
+        Message message = Message.of(from, to, body);
+        cluster.network.sent(cluster.named(from), message);
+        cluster.observer.received(message);
+    }
+
     @Test
     void aRuleOfRaftThatMessagesBreakKeepsItsName() throws Exception {
-        RealTimeCluster cluster = start("store", "n1", "n2");
-        ProgramNode voter = cluster.named("n1");
-        ObjectNode vote = Message.JSON.createObjectNode().put("type", "request_vote_res");
-        vote.put("term", 3).put("vote_granted", true);
-
-        cluster.network.sent(voter, Message.of("n1", "n1", vote));
-        cluster.network.sent(voter, Message.of("n1", "n2", vote));
+        RealTimeCluster cluster = start("store", "n1", "n2", "n3");
+        for (String candidate : List.of("n2", "n3")) {
+            pass(cluster, candidate, "n1", "request_vote");
+            pass(cluster, "n1", candidate, "request_vote_res");
+        }
+        pass(cluster, "n2", "n1", "append_entries");
 
         assertThat(cluster.brokenRules())
                 .extracting(Judgment::rule)
