@@ -23,7 +23,7 @@ final class MistakesTest {
     @ParameterizedTest
     @CsvSource({
         "U01, leads term",
-        "U05, which n1 had committed",
+        "U05, where n1 had committed",
         "U08, Stale read",
         "U12, Stale read",
         "U13, append_entries had none",
