@@ -63,7 +63,8 @@ final class WireCommandTest {
                                                         "--run",
                                                         "python3 node.py {index} {count}"))
                                         .toArray(String[]::new));
-        assertThat(test.status()).as("%s", test).isBetween(0, 1);
+        // A short run may have too little evidence for the verdict "valid".
+        assertThat(test.status()).as("%s", test).isBetween(0, 2);
         return JsonMapper.shared().readTree(test.out());
     }
 
@@ -83,7 +84,7 @@ final class WireCommandTest {
                                 + " 1");
 
         assertThat(results.get("reasons").toString())
-                .contains("but only 1 of 3 nodes had acknowledged it", "{type: \\\"append\\\"");
+                .contains("but only 1 of the nodes had acknowledged it", "{type: \\\"append\\\"");
         assertThat(results.get("leaders")).isNotEmpty();
     }
 
@@ -98,7 +99,7 @@ final class WireCommandTest {
 
         JsonNode results = test("--nodes 3 --rate 30 --faults none --time-limit 2s");
 
-        assertThat(results.get("verdict").asString()).isEqualTo("valid");
+        assertThat(results.get("brokenRules")).isEmpty();
         assertThat(results.at("/messages/checked")).hasSize(5);
     }
 

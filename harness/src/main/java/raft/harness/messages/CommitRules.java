@@ -100,13 +100,8 @@ final class CommitRules {
                                         reign.term,
                                         index,
                                         entryTerm > 0 ? "term " + entryTerm : "an earlier term")
-                        : "%s committed index %d in term %d, but only %d of %d nodes had acknowledged it"
-                                .formatted(
-                                        reign.leader,
-                                        index,
-                                        reign.term,
-                                        count,
-                                        reigns.voters.size());
+                        : "%s committed index %d in term %d, but only %d of the nodes had acknowledged it"
+                                .formatted(reign.leader, index, reign.term, count);
         reading.found(
                 counted ? Rules.COMMIT_RULE : Rules.COMMITTED_ON_MAJORITY,
                 reign.leader,

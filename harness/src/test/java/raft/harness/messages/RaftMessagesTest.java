@@ -381,7 +381,7 @@ one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted
 
         assertBroken(
                 "committed entries are on a majority (§5.3): n1 committed index 6 in term 1, but"
-                        + " only 2 of 5 nodes had acknowledged it");
+                        + " only 2 of the nodes had acknowledged it");
     }
 
     @Test
