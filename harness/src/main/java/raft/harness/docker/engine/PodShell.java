@@ -40,7 +40,8 @@ public final class PodShell extends Shell {
                                 new ResultCallback.Adapter<Frame>() {
                                     @Override
                                     public void onNext(Frame frame) {
-                                        received(frame.getPayload());
+                                        // The library reuses this array for the next frame.
+                                        received(frame.getPayload().clone());
                                     }
 
                                     @Override
