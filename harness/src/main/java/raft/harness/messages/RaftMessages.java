@@ -103,6 +103,11 @@ public final class RaftMessages {
         reading.stop(Aspect.COMPLETE, why);
     }
 
+    /** Notes that the lab sees no more messages. Earlier findings stand. */
+    public void ended(String why) {
+        reading.stop(Aspect.LEADERS, why);
+    }
+
     /** Notes that the messages belong to several Rafts. */
     public void severalGroups(String why) {
         reading.doubt(Aspect.LEADERS, why);

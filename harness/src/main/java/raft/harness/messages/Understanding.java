@@ -98,7 +98,7 @@ public final class Understanding {
                 encodings,
                 messageCount,
                 aspects().filter(reading::isOn).map(aspect -> aspect.words).toList(),
-                isDeaf || messageCount == 0
+                isDeaf || (messageCount == 0 && reading.whyOff(Aspect.LEADERS).isEmpty())
                         ? List.of(
                                 "any rule, because "
                                         + (isDeaf ? problem : "the lab saw no message"))

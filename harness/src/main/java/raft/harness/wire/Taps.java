@@ -27,7 +27,7 @@ final class Taps implements AutoCloseable {
     private record Running(Tap tap, Shell shell, Answers answers) {}
 
     private final Capture capture;
-    private final Consumer<String> missed;
+    private final Consumer<String> onGivingUp;
     private final Object lock;
     private final Map<ObservedNode, Running> running = new ConcurrentHashMap<>();
     private final ExecutorService reader =
@@ -40,9 +40,9 @@ final class Taps implements AutoCloseable {
     /**
      * @param lock guards the capture and everything that it calls
      */
-    Taps(Capture capture, Consumer<String> missed, Object lock) {
+    Taps(Capture capture, Consumer<String> onGivingUp, Object lock) {
         this.capture = capture;
-        this.missed = missed;
+        this.onGivingUp = onGivingUp;
         this.lock = lock;
     }
 
@@ -130,10 +130,6 @@ final class Taps implements AutoCloseable {
         }
     }
 
-    boolean areListening() {
-        return !isOver;
-    }
-
     /** Ends the capture. What it has shown so far stays valid. */
     void giveUp(String why) {
         synchronized (lock) {
@@ -141,7 +137,7 @@ final class Taps implements AutoCloseable {
                 return;
             }
             isOver = true;
-            missed.accept(why);
+            onGivingUp.accept(why);
         }
         // A shell may be reporting its own end, and cannot wait for it.
         Thread.ofPlatform().daemon().start(this::close);

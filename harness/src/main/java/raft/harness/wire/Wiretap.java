@@ -52,7 +52,7 @@ public final class Wiretap implements Eavesdropper {
         this.recording = new Recording(runFolder);
         this.transcript = new Transcript(messages, recording);
         this.network = new Network(decoders, transcript);
-        this.taps = new Taps(new Capture(network, transcript), transcript::missed, messages);
+        this.taps = new Taps(new Capture(network, transcript), messages::ended, messages);
         this.isToldRoles = isToldRoles;
     }
 
@@ -145,7 +145,7 @@ public final class Wiretap implements Eavesdropper {
     @Override
     public boolean showsRoles() {
         synchronized (messages) {
-            return !isToldRoles.getAsBoolean() && messages.showsLeaders() && taps.areListening();
+            return !isToldRoles.getAsBoolean() && messages.showsLeaders();
         }
     }
 

@@ -193,6 +193,17 @@ class UnderstandingTest {
     }
 
     @Test
+    void aCaptureThatEndsEarlyClaimsNoCheckButKeepsItsFindings() {
+        scene.beginCalmly();
+        scene.append(2, 3, 1, 3, 1, 0, 3);
+        scene.messages.ended("it fell behind");
+
+        assertThat(scene.reading()).doesNotContain("checked").endsWith("because it fell behind");
+        assertThat(scene.broken()).isNotEmpty();
+        assertThat(scene.messages.showsLeaders()).isFalse();
+    }
+
+    @Test
     void learnersDoNotRaiseTheMajority() {
         scene.elect(1, 1, 0, 0, 2, 3);
         for (int follower = 2; follower <= 5; follower++) {
