@@ -49,9 +49,9 @@ final class ContainerTerminalTest {
             terminal.await("3 nodes in Docker");
             // The prompt shows the current leader, even if the user types nothing.
             terminal.await(s -> PROMPT.matcher(Tmux.prompt(s)).matches(), "a leader in the prompt");
-            terminal.line("put x 1");
+            terminal.line("put x 1 --timeout 1m");
             terminal.await("ok  x = 1");
-            terminal.line("get x");
+            terminal.line("get x --timeout 1m");
             terminal.await("ok  1");
             terminal.line("workload register --rate 50");
             terminal.await("in the background");

@@ -81,6 +81,11 @@ final class ShellContainersTest {
         }
     }
 
+    /** Repeats a request until it succeeds: an election can take longer than its timeout. */
+    private static void awaitAnswer(Session session, String request, String answer) {
+        await(session, "try " + request, said -> said.contains("ok  " + answer));
+    }
+
     private static JsonNode object(Session session, String line) {
         String said = typed(session, line + " --output json");
         return JsonMapper.shared().readTree(said.substring(said.indexOf('\n') + 1));
@@ -91,7 +96,8 @@ final class ShellContainersTest {
         Session person = session();
         assertThat(typed(person, "up docker --nodes 5")).contains("5 nodes in Docker");
         await(person, "status", Pattern.compile("n\\d +leader").asPredicate());
-        assertThat(typed(person, "put x 1", "get x")).contains("ok  x = 1").contains("ok  1");
+        awaitAnswer(person, "put x 1", "x = 1");
+        awaitAnswer(person, "get x", "1");
         assertThat(typed(person, "workload register --rate 50")).contains("in the background");
         // On a busy machine, the leader may have missed the last status request.
         typed(person, "wait leader");
@@ -101,8 +107,9 @@ final class ShellContainersTest {
         assertThat(typed(person, "partition leader")).contains("fault 1: ").contains("dropped");
         long term = person.cluster().statuses().stream().mapToLong(n -> n.term()).min().orElse(0);
         typed(person, "wait term>=" + (term + 1), "try put lost 1 --node " + leader);
+        awaitAnswer(person, "put y 2", "y = 2");
         // A busy node may miss the request for its log, which makes the verb fail.
-        assertThat(typed(person, "put y 2", "try log")).contains("ok  y = 2");
+        typed(person, "try log");
         // The isolated node still names itself as leader, or knows no leader if it stepped down.
         assertThat(typed(person, "status", "faults"))
                 .contains(" the leader: ")
@@ -113,7 +120,8 @@ final class ShellContainersTest {
                 .contains("firewall dropped IPv4 probes: none");
         await(person, "try log", said -> said.contains("the logs agree"));
         assertThat(typed(person, "workload stop")).contains("register has stopped");
-        assertThat(typed(person, "get y", "faults")).contains("ok  2").contains("no active faults");
+        awaitAnswer(person, "get y", "2");
+        assertThat(typed(person, "faults")).contains("no active faults");
         assertThat(typed(person, "check")).contains("valid");
         assertThat(typed(person, "history show --stats", "history show --count 5"))
                 .contains("partition")
@@ -131,7 +139,8 @@ final class ShellContainersTest {
         String table = "(?s)n1 +(leader|follower|(pre-)?candidate).*n4 +no answer.*n5 +no answer";
         await(person, "status", Pattern.compile(table).asPredicate());
         // Three of five nodes are a majority.
-        assertThat(typed(person, "wait leader", "put x 2", "get x")).contains("ok  2");
+        awaitAnswer(person, "put x 2", "x = 2");
+        awaitAnswer(person, "get x", "2");
         typed(person, "start all");
         await(person, "status", said -> !said.contains("no answer"));
     }
@@ -156,8 +165,9 @@ final class ShellContainersTest {
                         .run();
         assertThat(typed(second, "attach")).contains(id);
         assertThat(typed(second, "attach " + id)).contains("started by process " + first.pid());
-        assertThat(typed(second, "put x 7", "status")).contains("ok  x = 7").contains("leader");
-        first.type("get x");
+        awaitAnswer(second, "put x 7", "x = 7");
+        assertThat(typed(second, "status")).contains("leader");
+        first.type("get x --timeout 1m");
         first.await("answer", () -> first.said().contains("ok  7"));
         // Only the shell that started the cluster can inject faults, because it must heal them.
         StringWriter answer = new StringWriter();
@@ -167,7 +177,7 @@ final class ShellContainersTest {
                 .isNotZero();
         assertThat(typed(second, "output n1 --count 1000")).contains("n1");
         assertThat(typed(second, "down")).contains("you left the cluster");
-        first.type("get x\nexit");
+        first.type("get x --timeout 1m\nexit");
         assertThat(first.awaitEnd()).as(first.err()).isZero();
     }
 
@@ -192,7 +202,7 @@ final class ShellContainersTest {
                 .contains("active fault: partition");
         typed(next, "up docker --nodes 1");
         assertThat(typed(next, "attach")).doesNotContain("process " + killed.pid());
-        assertThat(typed(next, "put x 1")).contains("ok  x = 1");
+        awaitAnswer(next, "put x 1", "x = 1");
     }
 
     @Test
