@@ -55,6 +55,7 @@ final class AnyStoreFaultsContainersTest {
     }
 
     @Test
+    @Tag("nightly")
     void etcdChangesItsMembersAndItsLeader() throws Exception {
         Path plan =
                 Files.writeString(

@@ -52,6 +52,7 @@ final class EtcdContainersTest {
     }
 
     @Test
+    @Tag("nightly")
     void transactionsWithSerializableReadsAreSerializableButNotStrictly() throws Exception {
         String options =
                 "--system etcd:reads=serializable --workload txn-list-append --nodes 3 --faults"

@@ -35,6 +35,7 @@ final class TestCommandContainersTest {
      * and reports them.
      */
     @Test
+    @Tag("nightly")
     void planSavedByOneKindOfClusterRunsOnTheOther() throws Exception {
         Path ours = folder.resolve("plan.json");
         Files.writeString(

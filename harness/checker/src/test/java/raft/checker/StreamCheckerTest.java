@@ -2,6 +2,7 @@ package raft.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -172,6 +173,7 @@ class StreamCheckerTest {
      * history and reject one with a stale read, in every format.
      */
     @Test
+    @Tag("nightly")
     void decidesAHistoryLargerThanTheHeap() throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(

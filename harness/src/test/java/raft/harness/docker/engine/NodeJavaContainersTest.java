@@ -68,6 +68,7 @@ final class NodeJavaContainersTest {
     }
 
     @Test
+    @Tag("nightly")
     void anotherSystemGetsTheOfficialJavaOrElseADownload() throws IOException {
         Path cache = Files.createDirectory(folder.resolve("cache"));
         Path downloaded = cache.resolve("jre-linux-" + engine.architecture());
