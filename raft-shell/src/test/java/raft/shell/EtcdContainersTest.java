@@ -30,6 +30,7 @@ final class EtcdContainersTest {
 
     /** With this seed, all faults can be proven and the clients have enough time to work. */
     @Test
+    @Tag("nightly")
     void isLinearizableUnderPartitionsKillsAndPauses() throws Exception {
         String options =
                 "--system etcd --faults partition,kill,pause --rate 60 --concurrency 20"

@@ -23,6 +23,7 @@ final class ExampleSystemContainersTest {
     }
 
     @Test
+    @Tag("nightly")
     void storeOnDiskSurvivesAKillAndStoreInMemoryDoesNot() throws Exception {
         Path classes = folder.resolve("classes");
         Process build =

@@ -3,6 +3,7 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,7 @@ final class NightKilledTest {
     }
 
     @Test
+    @Tag("nightly")
     void killEndsTheRunningTestAndTheSameCommandResumes() throws Exception {
         Process killed = night();
         // Wait until the canary (a test with a planted bug) is done and the next test runs.

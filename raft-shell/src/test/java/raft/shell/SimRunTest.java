@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +97,7 @@ final class SimRunTest {
     }
 
     @Test
+    @Tag("nightly")
     void replayOfARecordedRunUsesItsPlantedBug() {
         String options =
                 "--bug X2 --workload lock --time-limit 1s --seed 6 --faults partition,kill,pause";

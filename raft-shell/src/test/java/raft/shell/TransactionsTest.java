@@ -2,6 +2,7 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -286,6 +287,7 @@ final class TransactionsTest {
     }
 
     @Test
+    @Tag("nightly")
     void staleReadsAreExplainedWithTheirCycleAndTheFaults() throws IOException {
         String test =
                 "test -w txn-list-append --seed 1 --time-limit 8 --faults partition --bin "
