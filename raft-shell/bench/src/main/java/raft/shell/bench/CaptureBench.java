@@ -7,21 +7,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.harness.files.FileTools;
 import raft.shell.command.Home;
 
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Callable;
 
 /** {@code ./raft dev bench capture}: what reading the messages between nodes costs a cluster. */
@@ -52,53 +45,29 @@ final class CaptureBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Map<String, List<Double>> rates = new LinkedHashMap<>();
-        Path store = Files.createTempDirectory("raft-bench");
-        try {
-            for (int round = 0; round < (quick ? 1 : 5); round++) {
-                for (String way : List.of(WITHOUT, WITH)) {
-                    rates.computeIfAbsent(way, _ -> new ArrayList<>()).add(measure(way, store));
-                }
-            }
-        } finally {
-            FileTools.deleteTree(store);
-        }
-        Map<String, Double> medians = Medians.of(rates);
-        PrintWriter out = spec.commandLine().getOut();
-        double first = medians.values().iterator().next();
-        medians.forEach(
-                (way, median) ->
-                        out.printf(
+        TestRounds.compare(
+                List.of(WITHOUT, WITH),
+                quick ? 1 : 5,
+                this::measure,
+                (way, median, ratio) ->
+                        String.format(
                                 Locale.ROOT,
-                                "%-16s %,7.0f writes/s (%.0f %%)%n",
+                                "%-16s %,7.0f writes/s (%.0f %%)",
                                 way,
                                 median,
-                                100 * median / first));
-        out.println(JsonMapper.shared().writeValueAsString(medians));
-        out.flush();
+                                100 * ratio),
+                spec.commandLine().getOut());
         return 0;
     }
 
     private double measure(String way, Path store) throws IOException, InterruptedException {
         int seconds = quick ? 2 : 10;
         Path folder = project == null ? Home.folder().resolve("examples/sockets") : project;
-        ProcessBuilder test =
-                new ProcessBuilder(
-                                Home.folder().resolve("raft").toAbsolutePath().toString(),
-                                "test",
-                                "--faults=none",
-                                "--workload=register:cas=off,keys=50",
-                                "--rate=100000",
-                                "--time-limit=" + seconds + "s",
-                                "--output=json",
-                                "--store=" + store)
-                        .directory(folder.toFile())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+        List<String> load = List.of("--workload=register:cas=off,keys=50", "--rate=100000");
+        ProcessBuilder test = TestRounds.calmTest(seconds, store, load).directory(folder.toFile());
         test.environment()
                 .put("RAFT_JAVA_OPTIONS", "-Draft.capture=" + (way.equals(WITH) ? "on" : "off"));
-        Process running = test.start();
-        JsonNode results = JsonMapper.shared().readTree(running.getInputStream().readAllBytes());
-        running.waitFor();
+        JsonNode results = TestRounds.results(test);
         long writeCount = results.at("/counts/write/ok").asLong(0);
         // A capture that has given up costs nothing.
         boolean hasKeptUp = results.at("/messages/unchecked").isEmpty();

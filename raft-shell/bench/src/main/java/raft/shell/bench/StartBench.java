@@ -7,23 +7,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
 import raft.shell.command.ClusterKind;
 import raft.shell.command.Home;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
@@ -73,57 +67,27 @@ final class StartBench implements Callable<Integer> {
         if (ClusterKind.engineProblem() == null) {
             ways.put("our node in containers", List.of("--cluster", "docker"));
         }
-        Map<String, List<Double>> seconds = new LinkedHashMap<>();
-        Path store = Files.createTempDirectory("raft-bench");
-        try {
-            for (int round = 0; round < (quick ? 1 : 5); round++) {
-                for (Map.Entry<String, List<String>> way : ways.entrySet()) {
-                    seconds.computeIfAbsent(way.getKey(), _ -> new ArrayList<>())
-                            .add(measure(way.getValue(), store));
-                }
-            }
-        } finally {
-            FileTools.deleteTree(store);
-        }
-        Map<String, Double> medians = Medians.of(seconds);
-        PrintWriter out = spec.commandLine().getOut();
-        double first = medians.values().iterator().next();
-        medians.forEach(
-                (way, median) ->
-                        out.printf(
+        TestRounds.compare(
+                ways.keySet(),
+                quick ? 1 : 5,
+                (way, store) -> measure(Objects.requireNonNull(ways.get(way)), store),
+                (way, median, ratio) ->
+                        String.format(
                                 Locale.ROOT,
-                                "%-24s %5.1f s to the first operation (x %.1f)%n",
+                                "%-24s %5.1f s to the first operation (x %.1f)",
                                 way,
                                 median,
-                                median / first));
-        out.println(JsonMapper.shared().writeValueAsString(medians));
-        out.flush();
+                                ratio),
+                spec.commandLine().getOut());
         return 0;
     }
 
     private static double measure(List<String> options, Path store)
             throws IOException, InterruptedException {
-        List<String> words =
-                new ArrayList<>(
-                        List.of(
-                                Home.folder().resolve("raft").toString(),
-                                "test",
-                                "--faults",
-                                "none",
-                                "--time-limit",
-                                "1s",
-                                "--output",
-                                "json",
-                                "--store",
-                                store.toString()));
-        words.addAll(options);
-        Process test =
-                new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-        JsonNode results = JsonMapper.shared().readTree(test.getInputStream().readAllBytes());
-        test.waitFor();
-        double seconds = results.path("secondsToFirstOperation").asDouble(-1);
+        ProcessBuilder test = TestRounds.calmTest(1, store, options);
+        double seconds = TestRounds.results(test).path("secondsToFirstOperation").asDouble(-1);
         if (seconds < 0) {
-            throw new IOException("this test did not start: " + ShellWords.line(words));
+            throw new IOException("this test did not start: " + ShellWords.line(test.command()));
         }
         return seconds;
     }
