@@ -18,9 +18,7 @@ import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Offer;
 import raft.harness.cluster.SlowStep;
-import raft.harness.faults.AimedStorm;
 import raft.harness.faults.FaultChoice;
-import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.files.FileFormat;
@@ -56,12 +54,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -93,10 +87,15 @@ public final class TestRun {
      * @param root the folder of all runs, usually histories/
      * @param budget for checking the history
      * @param progress receives one line of text at a time
+     * @param events receives each event of the history, after it was recorded
      * @param stopRequested returns true if the run should end early
      */
     public record Control(
-            Path root, Budget budget, Consumer<String> progress, BooleanSupplier stopRequested) {}
+            Path root,
+            Budget budget,
+            Consumer<String> progress,
+            Consumer<HistoryEvent> events,
+            BooleanSupplier stopRequested) {}
 
     /** Settings, and the workload that was made from them. */
     private record Work(Settings settings, Workload workload) {
@@ -113,12 +112,6 @@ public final class TestRun {
             super(message, cause);
         }
     }
-
-    /**
-     * Minimum length of a run that gets the extra faults of {@link FaultChoice#forPrograms}. Those
-     * faults need time for elections.
-     */
-    private static final long RECIPES_MILLIS_MIN = 30_000;
 
     private static final String SELF_TEST_FILE = "self-test.jsonl";
 
@@ -154,6 +147,7 @@ public final class TestRun {
     private final boolean drawsPlan;
     private final RunFolder folder;
     private final Consumer<String> progress;
+    private final Consumer<HistoryEvent> events;
     private final BooleanSupplier stopRequested;
     private final List<Judgment> judgments = new ArrayList<>();
     private RunRecord record = new RunRecord();
@@ -191,6 +185,7 @@ public final class TestRun {
         this.drawsPlan = settings.plan() == null;
         this.folder = folder;
         this.progress = control.progress;
+        this.events = control.events;
         this.stopRequested = control.stopRequested;
     }
 
@@ -363,106 +358,20 @@ public final class TestRun {
 
     /** Returns false if faults were asked for, but the cluster supports none of them. */
     private boolean hasPossibleFault(Cluster cluster) {
-        // A program's saved plan may kill it, even if new plans do not.
-        if (!drawsPlan && policy.has(Trait.TAKES_ANY_PLAN)) {
-            return true;
-        }
-        Map<FaultKind, String> impossible = new EnumMap<>(FaultKind.class);
-        if (!cluster.whyNoLeader().isEmpty()) {
-            FaultKind.forLeader().stream()
-                    .filter(kind -> !kind.onlyPrefersLeader())
-                    .forEach(kind -> impossible.put(kind, cluster.whyNoLeader()));
-        }
-        boolean alone = cluster.nodes().size() + cluster.spares().size() == 1;
-        // Maelstrom runs a single program with --nemesis partition, and its command lines work
-        // here.
-        if (alone && drawsPlan && !policy.has(Trait.TAKES_ANY_PLAN)) {
-            Stream.of(FaultKind.values())
-                    .filter(FaultKind::needsSeveralNodes)
-                    .forEach(kind -> impossible.put(kind, "they need several nodes"));
-        }
-        impossible.putAll(impossible(cluster));
-        if (!choice.isImpossible(impossible.keySet())) {
-            return true;
-        }
-        noFaults = Gate.noFaultIsPossible(choice.impossible(impossible));
-        return false;
+        noFaults = new Planner(work.settings, policy, cluster, progress).noFaultIsPossible();
+        return noFaults == null;
     }
 
-    /** Returns the kinds that the cluster does not support or is too small for, with the reason. */
-    private static Map<FaultKind, String> impossible(Cluster cluster) {
-        Map<FaultKind, String> impossible = FaultKind.impossibleAmong(cluster.nodes().size());
-        impossible.putAll(cluster.impossible());
-        return impossible;
-    }
-
-    /**
-     * Generates the plan. Faults that this cluster does not support are left out. If the user asked
-     * for such a fault by name, it stays in the plan, so that the run shows it as skipped.
-     */
     private void drawPlan(Cluster cluster) throws IOException {
-        plan = work.settings.isPaced(policy) ? aimedStorm(cluster) : generatedPlan(cluster);
+        Planner.Drawn drawn =
+                new Planner(work.settings, policy, cluster, progress).draw(electionMillis);
+        plan = drawn.plan();
+        choice = drawn.choice();
         folder.save("plan.json", FileFormat.PLAN, PlanFile.document(plan, null));
-    }
-
-    private FaultPlan aimedStorm(Cluster cluster) {
-        if (!cluster.whyNoLeader().isEmpty()) {
-            progress.accept(cluster.whyNoLeader());
-        }
-        Set<FaultKind> possible = EnumSet.copyOf(AimedStorm.KINDS);
-        possible.removeAll(impossible(cluster).keySet());
-        possible.removeIf(kind -> kind.restarts() && waives(Promise.DURABILITY));
-        FaultPlan storm =
-                AimedStorm.test(
-                        work.settings.seed(),
-                        new AimedStorm.Ground(
-                                cluster.nodes(),
-                                possible,
-                                electionMillis,
-                                cluster.hearsRaft(),
-                                cluster.whyNoLeader().isEmpty()),
-                        work.settings.time().toMillis());
-        choice = FaultChoice.ofPlan(storm);
-        return storm;
     }
 
     private boolean waives(Promise promise) {
         return work.settings.asked().waived().contains(promise);
-    }
-
-    private FaultPlan generatedPlan(Cluster cluster) {
-        Set<FaultKind> aimed = FaultKind.forLeader();
-        if (!cluster.whyNoLeader().isEmpty() && !Collections.disjoint(choice.kinds(), aimed)) {
-            progress.accept(cluster.whyNoLeader());
-            choice = choice.within(aimed);
-        }
-        Map<FaultKind, String> impossible = impossible(cluster);
-        choice.impossible(impossible).forEach(progress);
-        choice = choice.within(impossible.keySet());
-        // Programs get extra fault recipes. These go into the plan but not into 'choice', so the
-        // gates do not require them.
-        boolean addsRecipes =
-                policy.has(Trait.ADDS_RECIPES)
-                        && work.settings.members().size() >= 3
-                        && work.settings.time().toMillis() >= RECIPES_MILLIS_MIN;
-        if (cluster.nodes().size() + cluster.spares().size() == 1) {
-            List<String> lost = new ArrayList<>(choice.labels());
-            choice = choice.ofOneNode();
-            lost.removeAll(choice.labels());
-            if (!lost.isEmpty()) {
-                progress.accept(
-                        "these faults need several nodes and are left out: "
-                                + String.join(", ", lost));
-            }
-        }
-        FaultPlan drawn =
-                FaultPlan.generate(
-                        work.settings.seed(),
-                        Stream.concat(cluster.nodes().stream(), cluster.spares().stream()).toList(),
-                        addsRecipes ? choice.forPrograms() : choice,
-                        work.settings.time().toMillis(),
-                        work.settings.faultIntervalMillis());
-        return cluster.whyNoLeader().isEmpty() ? drawn : drawn.withoutKnownLeader();
     }
 
     /**
@@ -519,10 +428,11 @@ public final class TestRun {
         }
     }
 
-    private static void write(
+    private void write(
             HistoryEvent event, HistoryWriter history, ClientSide clients, RawAnswers answers)
             throws IOException {
         history.append(event);
+        events.accept(event);
         String raw =
                 event.type() == HistoryEvent.Type.INVOKE
                         ? null

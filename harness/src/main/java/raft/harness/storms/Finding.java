@@ -18,9 +18,16 @@ import java.util.LongSummaryStatistics;
  * @param rule the name of the broken rule
  * @param run the run that shows it
  * @param failedCount how many of {@code runCount} runs of the same plan have shown it
+ * @param rounds how often that plan repeats the same faults
  */
 public record Finding(
-        Kind kind, String rule, String words, Tried run, int failedCount, int runCount) {
+        Kind kind,
+        String rule,
+        String words,
+        Tried run,
+        int failedCount,
+        int runCount,
+        int rounds) {
     /** The most serious kind comes first. */
     public enum Kind {
         LOST_WRITE("a lost or wrong write", true),
@@ -58,12 +65,18 @@ public record Finding(
         for (Results.BrokenRule broken : results.brokenRules()) {
             Kind kind = kindOf(Rules.named(broken.rule()));
             if (worst == null || kind.compareTo(worst.kind) < 0) {
-                worst = new Finding(kind, broken.rule(), broken.words(), run, 1, 1);
+                worst = new Finding(kind, broken.rule(), broken.words(), run, 1, 1, 1);
             } else if (kind == Kind.CRASH && worst.kind == Kind.CRASH) {
                 // The end of a process and its last exception are told apart.
                 worst =
                         new Finding(
-                                kind, worst.rule, worst.words + "\n" + broken.words(), run, 1, 1);
+                                kind,
+                                worst.rule,
+                                worst.words + "\n" + broken.words(),
+                                run,
+                                1,
+                                1,
+                                1);
             }
         }
         if (results.explanation() == null || (worst != null && worst.kind.countsAtAnySpeed)) {
@@ -75,7 +88,8 @@ public record Finding(
                         : results.onlyStaleReads() ? Kind.STALE_READ : Kind.LOST_WRITE;
         return worst != null && worst.kind.compareTo(kind) < 0
                 ? worst
-                : new Finding(kind, Rules.LINEARIZABILITY.name(), results.explanation(), run, 1, 1);
+                : new Finding(
+                        kind, Rules.LINEARIZABILITY.name(), results.explanation(), run, 1, 1, 1);
     }
 
     private static Kind kindOf(Rule rule) {
@@ -91,8 +105,8 @@ public record Finding(
         return other != null && kind == other.kind && rule.equals(other.rule);
     }
 
-    Finding seenIn(int failed, int all) {
-        return new Finding(kind, rule, words, run, failed, all);
+    Finding seenIn(int failed, int all, int roundCount) {
+        return new Finding(kind, rule, words, run, failed, all, roundCount);
     }
 
     /** Returns the command that repeats the run at true speed. */

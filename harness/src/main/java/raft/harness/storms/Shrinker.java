@@ -1,7 +1,5 @@
 package raft.harness.storms;
 
-import org.jspecify.annotations.Nullable;
-
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.report.Results;
@@ -77,24 +75,25 @@ final class Shrinker {
         return repeated(knowsTime ? last(episodeCount) : units);
     }
 
-    /**
-     * Returns the finding with its smallest plan, and with how often that plan fails; null if it
-     * never does.
-     */
-    @Nullable Finding smallest(Duration time) throws IOException, InterruptedException {
+    /** Returns the finding with its smallest plan, and with how often that plan fails. */
+    Finding smallest(Duration time) throws IOException, InterruptedException {
         reduce(time);
-        Finding once = counted(original.with(plan(units)));
-        Trial often = repeated(units);
-        if (2 * once.failedCount() > COUNTED_RUNS
-                || often.plan().faults().size() == plan(units).faults().size()) {
-            return once.failedCount() > 0 ? once : null;
-        }
-        Finding more = counted(often);
+        Finding once = counted(1);
+        int rounds = rounds(plan(units));
+        Finding more =
+                2 * once.failedCount() > COUNTED_RUNS || rounds == 1 ? once : counted(rounds);
         Finding best = more.failedCount() > once.failedCount() ? more : once;
-        return best.failedCount() > 0 ? best : null;
+        if (best.failedCount() > 0) {
+            return best;
+        }
+        // Only the run that was found, or adopted last, has failed.
+        return finding.run().trial().equals(repeated(units))
+                ? finding.seenIn(1, 1 + more.runCount(), rounds)
+                : finding;
     }
 
-    private Finding counted(Trial trial) throws IOException, InterruptedException {
+    private Finding counted(int rounds) throws IOException, InterruptedException {
+        Trial trial = original.with(PlanParts.repeated(plan(units), rounds));
         List<Tried> all =
                 trials.all(
                         Collections.nCopies(stopped.getAsBoolean() ? 0 : COUNTED_RUNS, trial),
@@ -102,7 +101,7 @@ final class Shrinker {
                         _ -> stopped.getAsBoolean());
         List<Tried> failed = all.stream().filter(this::shows).toList();
         Finding shown = failed.isEmpty() ? null : Finding.of(failed.getFirst());
-        return Objects.requireNonNullElse(shown, finding).seenIn(failed.size(), all.size());
+        return Objects.requireNonNullElse(shown, finding).seenIn(failed.size(), all.size(), rounds);
     }
 
     private void reduce(Duration time) throws IOException, InterruptedException {
@@ -167,7 +166,10 @@ final class Shrinker {
 
     private Trial repeated(List<List<PlannedFault>> part) {
         FaultPlan plan = plan(part);
-        int rounds = Math.clamp(FAULTS_PER_RUN / plan.faults().size(), 1, ROUNDS_MAX);
-        return original.with(PlanParts.repeated(plan, rounds));
+        return original.with(PlanParts.repeated(plan, rounds(plan)));
+    }
+
+    private static int rounds(FaultPlan plan) {
+        return Math.clamp(FAULTS_PER_RUN / plan.faults().size(), 1, ROUNDS_MAX);
     }
 }

@@ -90,6 +90,8 @@ public final class StormSearch {
             Set<Promise> waived,
             Set<Finding.Kind> unconfirmed) {}
 
+    private record Storm(Styles.Style style, Strain strain) {}
+
     /** Few requests go to each key, so that no later write covers a lost one. */
     private static final String WORKLOAD = "register:keys=3,per-key=16";
 
@@ -97,6 +99,8 @@ public final class StormSearch {
 
     /** A shorter storm would not be worth the start of its cluster. */
     private static final int STORM_ELECTIONS_MIN = 40;
+
+    private static final int STORM_TRUE_SECONDS_MAX = 20;
 
     private static final Duration SURVEY_TIME = Duration.ofSeconds(30);
     private static final long STARTUP_MILLIS_MIN = 5_000;
@@ -115,7 +119,7 @@ public final class StormSearch {
     private final Set<Promise> waived = EnumSet.noneOf(Promise.class);
     private final Set<Finding.Kind> unconfirmed = EnumSet.noneOf(Finding.Kind.class);
     private final Set<FaultKind> possible = EnumSet.copyOf(AimedStorm.KINDS);
-    private final Map<Long, Styles.Style> running = new HashMap<>();
+    private final Map<Long, Storm> running = new HashMap<>();
     private final List<Tried> surveys;
     private final Tried survey;
     private final long electionMillis;
@@ -238,7 +242,7 @@ public final class StormSearch {
         while (!isOver && !observer.isStopped() && secondsLeft() > 0) {
             while (trials.runningCount() < throttle.width()
                     && seed(startedCount) - asked.firstSeed < asked.count) {
-                trials.start(nextStorm());
+                startStorm();
             }
             if (trials.runningCount() == 0) {
                 break;
@@ -248,9 +252,10 @@ public final class StormSearch {
             Tried tried = trials.next(LOOK_MILLIS);
             if (tried != null && !observer.isStopped()) {
                 throttle.sawLoad(observer.load());
-                count(tried);
+                boolean wasGivenUp = count(tried);
                 Finding seen = Finding.of(tried);
-                if (adapt(tried) || (seen != null && seen.kind() != Finding.Kind.STALL)) {
+                if (adapt(tried, wasGivenUp)
+                        || (seen != null && seen.kind() != Finding.Kind.STALL)) {
                     judge(tried);
                 } else {
                     trials.discard(tried);
@@ -258,7 +263,7 @@ public final class StormSearch {
             }
         }
         for (Tried tried : trials.stop()) {
-            count(tried);
+            var _ = count(tried);
             Finding last = Finding.of(tried);
             if (last != null && last.kind().countsAtAnySpeed && !isOver) {
                 judge(tried);
@@ -307,10 +312,27 @@ public final class StormSearch {
                 - (System.nanoTime() - startNanos - shrinkingNanos) / 1e9;
     }
 
-    private Trial nextStorm() {
-        long seed = seed(startedCount++);
+    private void startStorm() {
         Styles.Style style = styles.next();
-        running.put(seed, style);
+        Trial trial = storm(seed(startedCount++), style);
+        Strain strain = new Strain(electionMillis, throttle.hopelessWriteMillis());
+        running.put(trial.seed(), new Storm(style, strain));
+        trials.start(trial, trial.haste().speed() > 1 ? strain : _ -> {}, strain::isTooMuch);
+    }
+
+    /** With slow clocks, and near the end of the budget, storms are short, so that they end. */
+    private Duration stormTime() {
+        double trueSeconds = Math.min(STORM_TRUE_SECONDS_MAX, secondsLeft() / 2);
+        long millis =
+                asked.time == null
+                        ? Math.min(
+                                STORM_ELECTIONS_MAX * electionMillis,
+                                Math.round(1e3 * trueSeconds * throttle.speed()))
+                        : asked.time.toMillis();
+        return Duration.ofMillis(Math.max(millis, STORM_ELECTIONS_MIN * electionMillis));
+    }
+
+    private Trial storm(long seed, Styles.Style style) {
         List<String> members = style.isLarge() ? asked.sizes.getLast() : asked.sizes.getFirst();
         Set<FaultKind> kinds = EnumSet.copyOf(possible);
         kinds.removeIf(
@@ -324,12 +346,7 @@ public final class StormSearch {
                 members,
                 AimedStorm.of(seed, ground(members, kinds), style.episodes()),
                 loads.at(style.requestsPerElection(), style.isPatient()),
-                asked.time == null
-                        ? Duration.ofMillis(STORM_ELECTIONS_MAX * electionMillis)
-                        : Duration.ofMillis(
-                                Math.max(
-                                        asked.time.toMillis(),
-                                        STORM_ELECTIONS_MIN * electionMillis)),
+                stormTime(),
                 Set.copyOf(waived),
                 throttle.speed() == 1
                         ? Haste.NONE
@@ -338,38 +355,46 @@ public final class StormSearch {
                 false);
     }
 
-    private void count(Tried tried) {
-        Styles.Style style = running.remove(tried.trial().seed());
-        if (style != null && tried.results().operations() > 0) {
-            styles.reached(style, tried.constellations());
+    /** Returns whether the storm was given up. */
+    private boolean count(Tried tried) {
+        Storm storm = running.remove(tried.trial().seed());
+        if (storm != null && tried.results().operations() > 0) {
+            styles.reached(storm.style, tried.constellations());
             stormCount++;
             completeCount += tried.isComplete() ? 1 : 0;
             leaderCount += Math.max(0, tried.results().leaders().size() - 1);
             nodeSeconds += tried.results().seconds();
         }
+        return storm != null && storm.strain.isTooMuch();
     }
 
     /** Returns whether the nodes could follow their clocks. */
-    private boolean adapt(Tried tried) throws IOException, InterruptedException {
+    private boolean adapt(Tried tried, boolean wasGivenUp)
+            throws IOException, InterruptedException {
         possible.removeAll(tried.start().impossible());
         int speed = tried.trial().haste().speed();
         errorCount = failed(tried) && speed == 1 ? errorCount + 1 : 0;
         if (errorCount == ERRORS_MAX) {
             throw error(tried);
         }
-        if (failed(tried)) {
+        if (failed(tried) && !wasGivenUp) {
             slowDown(speed, tried.results().reasons().getFirst());
             return false;
         }
-        return throttle.sawWrites(speed, tried.writeMillis());
+        return throttle.sawWrites(speed, tried.writeMillis()) && !wasGivenUp;
     }
 
     private void slowDown(int speed, String why) {
         int before = throttle.speed();
         throttle.wasTooFast(speed);
         if (throttle.speed() < before) {
+            // The advice in a reason is meant for a run at true speed.
             observer.tell(
-                    "the clocks now run at " + throttle.speed() + " times their speed: " + why);
+                    throttle.speed() == 1
+                            ? "the clocks now run at true speed: " + why
+                            : "a storm did not work, so the clocks now run at "
+                                    + throttle.speed()
+                                    + " times their speed");
         }
     }
 
@@ -435,7 +460,7 @@ public final class StormSearch {
         if (!asked.shrinking.isZero() && !sure.run().trial().isFirst()) {
             long sinceNanos = System.nanoTime();
             observer.progress("looking for the few faults that cause it");
-            best = Objects.requireNonNullElse(shrinker.smallest(asked.shrinking), sure);
+            best = shrinker.smallest(asked.shrinking);
             shrinkingNanos += System.nanoTime() - sinceNanos;
         }
         findings.add(best);

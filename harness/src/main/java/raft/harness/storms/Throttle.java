@@ -14,6 +14,7 @@ final class Throttle {
     private static final double LAG_WANTED = 0.08;
 
     private static final double LAG_MAX = 0.2;
+    private static final double HOPELESS_LAG = 0.3;
 
     private final long electionMillis;
     private final long calmWriteMillis;
@@ -43,6 +44,11 @@ final class Throttle {
         return width;
     }
 
+    /** Returns the time of a write above which a storm at this speed is not worth its end. */
+    long hopelessWriteMillis() {
+        return calmWriteMillis + Math.round(HOPELESS_LAG * electionMillis);
+    }
+
     /** Takes the load since the last storm ended. */
     void sawLoad(double load) {
         if (load < ROOM_LOAD_MAX) {
@@ -65,12 +71,16 @@ final class Throttle {
                         Math.round(factor > 1.2 ? Math.ceil(tried * factor) : tried * factor),
                         1,
                         speedMax);
-        return tried == 1 || (writeMillis >= 0 && lag <= LAG_MAX);
+        boolean hasFollowed = writeMillis >= 0 && lag <= LAG_MAX;
+        if (!hasFollowed && tried <= 2) {
+            width = Math.max(1, width - 1);
+        }
+        return tried == 1 || hasFollowed;
     }
 
     /** Takes a storm at this speed that failed although the machine was not to blame. */
     void wasTooFast(int tried) {
         speedMax = Math.clamp(tried * 2L / 3, 1, speedMax);
-        speed = Math.min(speed, speedMax);
+        speed = Math.clamp(tried / 2, 1, Math.min(speed, speedMax));
     }
 }

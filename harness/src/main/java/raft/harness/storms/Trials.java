@@ -2,6 +2,7 @@ package raft.harness.storms;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.checker.history.HistoryEvent;
 import raft.harness.files.FileTools;
 
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Runs trials side by side, and owns their folders. Only one thread may call it. */
@@ -26,9 +28,11 @@ public final class Trials implements AutoCloseable {
     /** Runs one trial in a new folder. */
     public interface Runner {
         /**
+         * @param events receives the history while it grows
          * @param isOver whether the trial is not needed any more
          */
-        Tried run(Trial trial, BooleanSupplier isOver) throws IOException, InterruptedException;
+        Tried run(Trial trial, Consumer<HistoryEvent> events, BooleanSupplier isOver)
+                throws IOException, InterruptedException;
     }
 
     private final Runner runner;
@@ -50,12 +54,21 @@ public final class Trials implements AutoCloseable {
     }
 
     void start(Trial trial) {
+        start(trial, _ -> {}, () -> false);
+    }
+
+    /** Starts a trial that may also end early for a reason of its own. */
+    void start(Trial trial, Consumer<HistoryEvent> events, BooleanSupplier givesUp) {
         AtomicBoolean own = isOver;
         runningCount++;
         var _ =
                 ended.submit(
                         () -> {
-                            Tried tried = runner.run(trial, own::get);
+                            Tried tried =
+                                    runner.run(
+                                            trial,
+                                            events,
+                                            () -> own.get() || givesUp.getAsBoolean());
                             folders.add(tried.folder());
                             return tried;
                         });

@@ -13,8 +13,6 @@ import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,26 +70,11 @@ public record Tried(Trial trial, Results results, Start start, Set<String> const
         return new RunFiles(folder()).test();
     }
 
-    /**
-     * Returns the lower quartile of the times of successful writes, which no fault has delayed; -1
-     * if there was none.
-     */
+    /** See {@link Writes#quickMillis}. */
     long writeMillis() throws IOException {
-        Map<Long, Long> invokedNanos = new HashMap<>();
-        List<Long> millis = new ArrayList<>();
-        for (HistoryEvent event : events()) {
-            if (event.type() == HistoryEvent.Type.INVOKE) {
-                invokedNanos.put(event.process(), event.timeNanos());
-            } else if (event.type() == HistoryEvent.Type.OK
-                    && event.process() != HistoryEvent.NEMESIS
-                    && !event.f().equals("read")) {
-                millis.add(
-                        (event.timeNanos() - invokedNanos.getOrDefault(event.process(), 0L))
-                                / 1_000_000);
-            }
-        }
-        Collections.sort(millis);
-        return millis.isEmpty() ? -1 : millis.get(millis.size() / 4);
+        Writes writes = new Writes();
+        events().forEach(writes);
+        return writes.quickMillis();
     }
 
     Outcome outcome() {

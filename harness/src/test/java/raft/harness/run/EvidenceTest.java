@@ -73,7 +73,7 @@ final class EvidenceTest {
                 policy,
                 parameters.origin(),
                 (_, _) -> cluster,
-                new TestRun.Control(root, Budget.DEFAULT, _ -> {}, () -> false));
+                new TestRun.Control(root, Budget.DEFAULT, _ -> {}, _ -> {}, () -> false));
     }
 
     private static List<String> failedGates(Results results) {

@@ -79,7 +79,7 @@ final class StormSearchTest {
                         1,
                         Duration.ofHours(1),
                         StormSearch.End.DEEP_FINDING);
-        return StormSearch.run(asked, (trial, _) -> run(trial, bugs), new Silent());
+        return StormSearch.run(asked, (trial, _, _) -> run(trial, bugs), new Silent());
     }
 
     private Tried run(Trial trial, BiConsumer<Trial, ObjectNode> bugs) throws IOException {

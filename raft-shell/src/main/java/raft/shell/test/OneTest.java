@@ -5,6 +5,7 @@ import com.google.common.base.Suppliers;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
+import raft.checker.history.HistoryEvent;
 import raft.checker.history.TxnStep;
 import raft.harness.cluster.Cluster;
 import raft.harness.faults.FaultChoice;
@@ -66,13 +67,20 @@ final class OneTest {
 
     private final Policy policy;
     private final Haste haste;
+    private final Consumer<HistoryEvent> events;
     private Tried.Start start = Tried.Start.FAILED;
 
     OneTest(TestRequest request, Settings settings) {
-        this(request, settings, request.subject().policy(), Haste.NONE);
+        this(request, settings, request.subject().policy(), Haste.NONE, _ -> {});
     }
 
-    OneTest(TestRequest request, Settings settings, Policy policy, Haste haste) {
+    OneTest(
+            TestRequest request,
+            Settings settings,
+            Policy policy,
+            Haste haste,
+            Consumer<HistoryEvent> events) {
+        this.events = events;
         this.policy = policy;
         this.haste = haste;
         this.request = request;
@@ -107,7 +115,7 @@ final class OneTest {
                             policy,
                             origin(),
                             (folder, told) -> start(setup(simulation, folder, told), stop),
-                            new TestRun.Control(root, budget, progress, isStopped));
+                            new TestRun.Control(root, budget, progress, events, isStopped));
             if (hasScenario) {
                 OwnPrograms.ofUser().add(subject.choice().simulatedNodes());
                 keepScenario(results, simulation, isStopped.getAsBoolean());

@@ -15,7 +15,6 @@ import raft.harness.coverage.Coverage;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Hard;
 import raft.harness.judge.Rules;
-import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
 import raft.harness.plan.Simulation;
@@ -33,7 +32,6 @@ import raft.harness.sim.SimRun;
 import raft.harness.storms.StormSearch;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
-import raft.harness.workload.Workloads;
 import raft.shell.command.Candidates;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
@@ -55,7 +53,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -285,25 +282,9 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
 
     private int searchInRealTime(Subject subject, Path root)
             throws IOException, InterruptedException {
-        String refusal =
-                shards.image != null
-                        ? "fast clocks need nodes on this machine; leave --image out, or use"
-                                + " './raft test --test-count'"
-                        : nodes < 0 || nodes > 9
-                                ? "--nodes must be between 1 and 9, got " + nodes
-                                : workload == null
-                                        ? ""
-                                        : subject.whyNot(ProgramOptions.ownName(workload));
+        String refusal = StormCampaign.whyNot(subject, shards, nodes, workload, waive.waived());
         if (!refusal.isEmpty()) {
             throw new ParameterException(spec.commandLine(), refusal);
-        }
-        String named = Objects.requireNonNullElse(workload, Scenario.REGISTER);
-        String unwaivable =
-                Asked.whyNotWaived(
-                        waive.waived(),
-                        Workloads.parse(ProgramOptions.ownName(named)).make(1, 1, 1));
-        if (!unwaivable.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), unwaivable);
         }
         boolean hasLimit = givenCount != null || budget > 0;
         StormSearch.Asked asked =

@@ -4,6 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 
+import raft.harness.faults.Promise;
+import raft.harness.plan.Asked;
+import raft.harness.plan.Scenario;
 import raft.harness.search.Campaign;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Showed;
@@ -11,9 +14,11 @@ import raft.harness.storms.Finding;
 import raft.harness.storms.StormSearch;
 import raft.harness.storms.Trial;
 import raft.harness.subject.Subject;
+import raft.harness.workload.Workloads;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.live.Session;
+import raft.shell.subject.ProgramOptions;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +28,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -41,6 +48,32 @@ final class StormCampaign {
         this.subject = subject;
         this.root = root;
         this.command = command;
+    }
+
+    /**
+     * Returns why these options allow no search, or "".
+     *
+     * @param nodeCount 0 unless the user has chosen it
+     */
+    static String whyNot(
+            Subject subject,
+            ShardOptions shards,
+            int nodeCount,
+            @Nullable String workload,
+            Set<Promise> waived) {
+        if (shards.image != null) {
+            return "fast clocks need nodes on this machine; leave --image out, or use"
+                    + " './raft test --test-count'";
+        }
+        if (nodeCount < 0 || nodeCount > 9) {
+            return "--nodes must be between 1 and 9, got " + nodeCount;
+        }
+        String name =
+                ProgramOptions.ownName(Objects.requireNonNullElse(workload, Scenario.REGISTER));
+        String refusal = workload == null ? "" : subject.whyNot(name);
+        return refusal.isEmpty()
+                ? Asked.whyNotWaived(waived, Workloads.parse(name).make(1, 1, 1))
+                : refusal;
     }
 
     /** Returns the exit status. */

@@ -2,6 +2,7 @@ package raft.shell.test;
 
 import picocli.CommandLine;
 
+import raft.checker.history.HistoryEvent;
 import raft.harness.faults.Promise;
 import raft.harness.files.ShellWords;
 import raft.harness.plan.Asked;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -99,7 +101,7 @@ final class StormSearching implements StormSearch.Observer {
         }
     }
 
-    private Tried run(Trial trial, BooleanSupplier isOver)
+    private Tried run(Trial trial, Consumer<HistoryEvent> events, BooleanSupplier isOver)
             throws IOException, InterruptedException {
         Load load = trial.load();
         Asked asked =
@@ -130,7 +132,8 @@ final class StormSearching implements StormSearch.Observer {
                         new TestRequest(subject, program, trial.members(), asked, null),
                         Settings.of(asked, policy, trial.members(), trial.seed()),
                         policy,
-                        trial.haste());
+                        trial.haste(),
+                        events);
         return test.tried(trial, test.run(root, CHECK_TIME, _ -> {}, stop, isOver));
     }
 
@@ -188,7 +191,7 @@ final class StormSearching implements StormSearch.Observer {
 
     private static void printFaults(Finding finding, PrintWriter out) {
         Trial trial = finding.run().trial();
-        int count = trial.plan().faults().size();
+        int count = trial.plan().faults().size() / finding.rounds();
         say(
                 out,
                 "  ",
@@ -198,6 +201,9 @@ final class StormSearching implements StormSearch.Observer {
                         + " on "
                         + trial.members().size()
                         + " nodes"
+                        + (finding.rounds() > 1
+                                ? ", played " + finding.rounds() + " times in a row,"
+                                : "")
                         + (finding.runCount() > 1
                                 ? " failed in "
                                         + finding.failedCount()
@@ -211,7 +217,10 @@ final class StormSearching implements StormSearch.Observer {
                                         + " times their speed."
                                 : ", at true speed."));
         if (count <= FAULTS_SHOWN_MAX) {
-            for (Results.FaultResult fault : finding.run().results().faults()) {
+            for (Results.FaultResult fault :
+                    finding.run().results().faults().stream()
+                            .filter(one -> one.id() <= count)
+                            .toList()) {
                 out.println(
                         TextLines.fit(
                                 String.format(

@@ -1,0 +1,139 @@
+package raft.harness.run;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Cluster;
+import raft.harness.faults.AimedStorm;
+import raft.harness.faults.FaultChoice;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.Promise;
+import raft.harness.judge.Gate;
+import raft.harness.plan.Policy;
+import raft.harness.plan.Policy.Trait;
+import raft.harness.plan.Settings;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Fits the faults that a run was asked for to the cluster that has started. */
+record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<String> progress) {
+    /**
+     * @param choice the part of the requested faults that the cluster can have
+     */
+    record Drawn(FaultPlan plan, FaultChoice choice) {}
+
+    /**
+     * Minimum length of a run that gets the extra faults of {@link FaultChoice#forPrograms}. Those
+     * faults need time for elections.
+     */
+    private static final long RECIPES_MILLIS_MIN = 30_000;
+
+    /** Returns the failed gate if the cluster supports none of the requested faults, else null. */
+    @Nullable Gate noFaultIsPossible() {
+        boolean drawsPlan = settings.plan() == null;
+        // A program's saved plan may kill it, even if new plans do not.
+        if (!drawsPlan && policy.has(Trait.TAKES_ANY_PLAN)) {
+            return null;
+        }
+        Map<FaultKind, String> impossible = new EnumMap<>(FaultKind.class);
+        if (!cluster.whyNoLeader().isEmpty()) {
+            FaultKind.forLeader().stream()
+                    .filter(kind -> !kind.onlyPrefersLeader())
+                    .forEach(kind -> impossible.put(kind, cluster.whyNoLeader()));
+        }
+        boolean alone = cluster.nodes().size() + cluster.spares().size() == 1;
+        // Maelstrom runs a single program with --nemesis partition, and its command lines work
+        // here.
+        if (alone && drawsPlan && !policy.has(Trait.TAKES_ANY_PLAN)) {
+            Stream.of(FaultKind.values())
+                    .filter(FaultKind::needsSeveralNodes)
+                    .forEach(kind -> impossible.put(kind, "they need several nodes"));
+        }
+        impossible.putAll(impossible());
+        FaultChoice choice = settings.faults().choice();
+        return choice.isImpossible(impossible.keySet())
+                ? Gate.noFaultIsPossible(choice.impossible(impossible))
+                : null;
+    }
+
+    /** Returns the kinds that the cluster does not support or is too small for, with the reason. */
+    private Map<FaultKind, String> impossible() {
+        Map<FaultKind, String> impossible = FaultKind.impossibleAmong(cluster.nodes().size());
+        impossible.putAll(cluster.impossible());
+        return impossible;
+    }
+
+    /**
+     * Generates the plan. Faults that this cluster does not support are left out. If the user asked
+     * for such a fault by name, it stays in the plan, so that the run shows it as skipped.
+     */
+    Drawn draw(long electionMillis) {
+        return settings.isPaced(policy) ? aimedStorm(electionMillis) : generatedPlan();
+    }
+
+    private Drawn aimedStorm(long electionMillis) {
+        if (!cluster.whyNoLeader().isEmpty()) {
+            progress.accept(cluster.whyNoLeader());
+        }
+        Set<FaultKind> possible = EnumSet.copyOf(AimedStorm.KINDS);
+        possible.removeAll(impossible().keySet());
+        possible.removeIf(
+                kind -> kind.restarts() && settings.asked().waived().contains(Promise.DURABILITY));
+        FaultPlan storm =
+                AimedStorm.test(
+                        settings.seed(),
+                        new AimedStorm.Ground(
+                                cluster.nodes(),
+                                possible,
+                                electionMillis,
+                                cluster.hearsRaft(),
+                                cluster.whyNoLeader().isEmpty()),
+                        settings.time().toMillis());
+        return new Drawn(storm, FaultChoice.ofPlan(storm));
+    }
+
+    private Drawn generatedPlan() {
+        FaultChoice choice = settings.faults().choice();
+        Set<FaultKind> aimed = FaultKind.forLeader();
+        if (!cluster.whyNoLeader().isEmpty() && !Collections.disjoint(choice.kinds(), aimed)) {
+            progress.accept(cluster.whyNoLeader());
+            choice = choice.within(aimed);
+        }
+        Map<FaultKind, String> impossible = impossible();
+        choice.impossible(impossible).forEach(progress);
+        choice = choice.within(impossible.keySet());
+        // Programs get extra fault recipes. These go into the plan but not into 'choice', so the
+        // gates do not require them.
+        boolean addsRecipes =
+                policy.has(Trait.ADDS_RECIPES)
+                        && settings.members().size() >= 3
+                        && settings.time().toMillis() >= RECIPES_MILLIS_MIN;
+        if (cluster.nodes().size() + cluster.spares().size() == 1) {
+            List<String> lost = new ArrayList<>(choice.labels());
+            choice = choice.ofOneNode();
+            lost.removeAll(choice.labels());
+            if (!lost.isEmpty()) {
+                progress.accept(
+                        "these faults need several nodes and are left out: "
+                                + String.join(", ", lost));
+            }
+        }
+        FaultPlan drawn =
+                FaultPlan.generate(
+                        settings.seed(),
+                        Stream.concat(cluster.nodes().stream(), cluster.spares().stream()).toList(),
+                        addsRecipes ? choice.forPrograms() : choice,
+                        settings.time().toMillis(),
+                        settings.faultIntervalMillis());
+        return new Drawn(
+                cluster.whyNoLeader().isEmpty() ? drawn : drawn.withoutKnownLeader(), choice);
+    }
+}
