@@ -51,6 +51,8 @@ public final class AimedStorm {
         HANDOVER(true),
         /** A leader's entries reach a minority and are overwritten. Then it may lead again. */
         COMEBACK(true),
+        /** A leader collects many entries while nobody can commit. */
+        BACKLOG(false),
         /** A node is hit right after one of its messages. */
         AMBUSH(true),
         /** A voter restarts, and another candidate asks it in the same term. */
@@ -200,6 +202,7 @@ public final class AimedStorm {
             case MINORITY -> minority();
             case HANDOVER -> handover();
             case COMEBACK -> comeback();
+            case BACKLOG -> backlog();
             case AMBUSH -> ambush();
             case SECOND_VOTE -> secondVote();
             case SLOW_SYNC -> slowSync();
@@ -254,6 +257,30 @@ public final class AimedStorm {
             depose(pick(List.of(PARTITION_ONE)));
         }
         depose(cut);
+    }
+
+    private void backlog() {
+        FaultKind minority = pick(List.of(PARTITION_MINORITY));
+        boolean isSmall = ground.members.size() < 5;
+        double length = isSmall ? between(8, 16) : between(4, 10);
+        int cut = chain.begin(minority, Target.LEADER, length);
+        int other = chain.begin(pick(List.of(PARTITION_ONE)), Target.REJOINED_LAST, length);
+        if (isSmall) {
+            // The longest log wins the next election, and its entries are of an earlier term.
+            chain.end(cut);
+            chain.await(ELECTED);
+            chain.end(other);
+            return;
+        }
+        // The entries are overwritten, and their leader may lead again with a shorter log.
+
+        chain.end(other);
+        chain.await(ELECTED);
+        chain.end(cut);
+        chain.idle(0.3);
+        for (int left = 6; left > 0; left--) {
+            depose(minority);
+        }
     }
 
     private void ambush() {
