@@ -216,10 +216,11 @@ public final class Interpreter {
      */
     private void drain() throws InterruptedException {
         // A request may wait for a client program as long as for its answer.
+        long answerNanos = clients.longestOperationNanos() * (run.options.writesMarker() ? 2 : 1);
+        // The clients of a paced plan may be very patient, and a search waits for a stopped run.
+        boolean hurries = run.plan.isPaced() && stopRequested.getAsBoolean();
         long deadlineNanos =
-                run.now()
-                        + clients.longestOperationNanos() * (run.options.writesMarker() ? 2 : 1)
-                        + 1_000_000_000L * run.cluster.speed();
+                run.now() + (hurries ? 0 : answerNanos) + 1_000_000_000L * run.cluster.speed();
         while (clients.isAnyBusy() && run.now() < deadlineNanos) {
             loop.take(deadlineNanos);
         }

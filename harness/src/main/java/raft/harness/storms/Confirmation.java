@@ -22,21 +22,27 @@ final class Confirmation implements AutoCloseable {
     private final Trials trials;
     private @Nullable Finding confirmed;
 
-    Confirmation(Finding suspicion, Shrinker shrinker, Trials.Runner runner) {
+    /**
+     * @param patience how long the whole storm may go on, for a bug that needs a long past; zero to
+     *     try only its last episodes
+     */
+    Confirmation(Finding suspicion, Shrinker shrinker, Trials.Runner runner, Duration patience) {
         this.suspicion = suspicion;
         this.shrinker = shrinker;
         this.trials = new Trials(runner);
-        candidates().forEach(trials::start);
+        candidates(patience).forEach(trials::start);
     }
 
-    private List<Trial> candidates() {
+    private List<Trial> candidates(Duration patience) {
         long electionMillis = suspicion.run().trial().plan().electionMillis();
         Duration time = Duration.ofMillis(Math.max(MILLIS_MIN, ELECTIONS * electionMillis));
         boolean isStall = suspicion.kind() == Finding.Kind.STALL;
         List<Trial> all = new ArrayList<>();
         for (int episodeCount : List.of(1, 2, 4)) {
-            Trial fast = shrinker.suspects(episodeCount);
-            Trial trial = fast.with(PlanParts.early(fast.plan())).atTrueSpeed(time);
+            boolean isWhole = episodeCount == 4 && patience.compareTo(time) > 0;
+            Trial fast = isWhole ? suspicion.run().trial() : shrinker.suspects(episodeCount);
+            Trial trial =
+                    fast.with(PlanParts.early(fast.plan())).atTrueSpeed(isWhole ? patience : time);
             // Nodes that only answer late have not stalled.
             all.add(isStall ? trial.with(Loads.patient(trial.load(), electionMillis)) : trial);
             // With fast clocks all work seems slow, and a slow network comes close to that. But a

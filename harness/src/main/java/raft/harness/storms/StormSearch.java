@@ -410,7 +410,13 @@ public final class StormSearch {
             }
             if (confirmations.size() < CONFIRMATIONS_MAX) {
                 observer.tell("trying " + seen.kind().words() + " again at true speed");
-                confirmations.add(new Confirmation(seen, shrinker, runner));
+                double seconds =
+                        unconfirmed.contains(seen.kind())
+                                ? Math.min(secondsLeft(), Math.ceil(tried.results().seconds()))
+                                : 0;
+                confirmations.add(
+                        new Confirmation(
+                                seen, shrinker, runner, Duration.ofSeconds((long) seconds)));
             }
         }
         if (!surveys.contains(tried)) {

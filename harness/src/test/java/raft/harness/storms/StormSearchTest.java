@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 /** Tests the decisions of the search, on nodes that only pretend to run. */
 final class StormSearchTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
     private static final JsonMapper JSON =
             JsonMapper.builder()
                     .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
@@ -66,6 +67,11 @@ final class StormSearchTest {
      * @param bugs changes the results of a valid run
      */
     private StormSearch.Totals search(BiConsumer<Trial, ObjectNode> bugs) throws Exception {
+        return search((trial, _, _) -> run(trial, bugs), 6, StormSearch.End.DEEP_FINDING);
+    }
+
+    private static StormSearch.Totals search(Trials.Runner runner, int count, StormSearch.End end)
+            throws Exception {
         StormSearch.Asked asked =
                 new StormSearch.Asked(
                         List.of(NODES, NODES),
@@ -73,13 +79,13 @@ final class StormSearchTest {
                         null,
                         Set.of(),
                         1,
-                        6,
+                        count,
                         Shard.ALL,
                         Duration.ofHours(1),
                         1,
                         Duration.ofHours(1),
-                        StormSearch.End.DEEP_FINDING);
-        return StormSearch.run(asked, (trial, _, _) -> run(trial, bugs), new Silent());
+                        end);
+        return StormSearch.run(asked, runner, new Silent());
     }
 
     private Tried run(Trial trial, BiConsumer<Trial, ObjectNode> bugs) throws IOException {
@@ -92,8 +98,8 @@ final class StormSearchTest {
                 new History(
                         header,
                         List.of(
-                                write(0, HistoryEvent.Type.INVOKE),
-                                write(1, HistoryEvent.Type.OK))));
+                                write(0, 0, HistoryEvent.Type.INVOKE),
+                                write(1, 1, HistoryEvent.Type.OK))));
         ObjectNode results = JSON.createObjectNode();
         results.put("verdict", "valid").put("operations", 1).put("run", run.toString());
         Stream.of("reasons", "brokenRules", "gates", "leaders", "faults")
@@ -109,9 +115,9 @@ final class StormSearchTest {
                 Set.of());
     }
 
-    private static HistoryEvent write(int index, HistoryEvent.Type type) {
+    private static HistoryEvent write(int index, long nanos, HistoryEvent.Type type) {
         Value one = Value.of(1);
-        return new HistoryEvent(index, index, 0, type, "write", one, one, "n1", null, 0, 0);
+        return new HistoryEvent(index, nanos, 0, type, "write", one, one, "n1", null, 0, 0);
     }
 
     private static void breaks(Rule rule, ObjectNode results) {
@@ -218,6 +224,66 @@ final class StormSearchTest {
 
         assertThat(totals.completeCount()).isPositive();
         assertThat(trials.getLast().haste().speed()).isLessThanOrEqualTo(2);
+    }
+
+    @Test
+    void aStormWithoutWritesIsGivenUpAndTheClocksSlowDown() throws Exception {
+        List<Integer> givenUp = new CopyOnWriteArrayList<>();
+        Trials.Runner overloaded =
+                (trial, events, isOver) -> {
+                    if (trial.haste().speed() > 2) {
+                        events.accept(write(0, HOUR_NANOS, HistoryEvent.Type.INVOKE));
+                    }
+                    if (!isOver.getAsBoolean()) {
+                        return run(trial, (_, _) -> {});
+                    }
+                    givenUp.add(trial.haste().speed());
+                    return run(
+                            trial,
+                            (_, results) -> results.put("verdict", "error").put("operations", 0));
+                };
+
+        StormSearch.Totals totals = search(overloaded, 6, StormSearch.End.DEEP_FINDING);
+
+        assertThat(givenUp).isNotEmpty().allMatch(speed -> speed > 2);
+        assertThat(totals.completeCount()).isPositive();
+        assertThat(totals.findings()).isEmpty();
+    }
+
+    @Test
+    void aCrashThatNeedsAWholeStormIsConfirmedAtALaterTry() throws Exception {
+
+        BiConsumer<Trial, ObjectNode> bug =
+                (trial, results) -> {
+                    results.put("seconds", 100);
+                    if (isFast(trial) || trial.time().toSeconds() == 100) {
+                        breaks(Rules.CRASH, results);
+                    }
+                };
+
+        StormSearch.Totals totals =
+                search(
+                        (trial, _, _) -> run(trial, bug),
+                        Integer.MAX_VALUE,
+                        StormSearch.End.ANY_FINDING);
+
+        assertThat(totals.findings()).extracting(Finding::kind).contains(Finding.Kind.CRASH);
+        assertThat(trials).anyMatch(trial -> !isFast(trial) && trial.time().toSeconds() == 100);
+    }
+
+    @Test
+    void aPlanThatFailsOnlyIfItIsRepeatedSaysSo() throws Exception {
+        StormSearch.Totals totals =
+                search(
+                        (trial, results) -> {
+                            if (!trial.isFirst() && trial.plan().faults().size() > 5) {
+                                breaks(Rules.ONE_VOTE, results);
+                            }
+                        });
+
+        Finding finding = totals.findings().getFirst();
+        assertThat(finding.rounds()).isEqualTo(6);
+        assertThat(finding.run().trial().plan().faults()).hasSize(6);
     }
 
     @Test
