@@ -98,6 +98,15 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
     }
 
     @Test
+    void nodesThatNeedMuchOfTheProcessorGetSlowerClocks() throws IOException {
+        Commands.Ended search =
+                searchExample(
+                        "raft.tick()", "raft.tick(), sum(range(600_000))", "--count 6 --nodes 5");
+
+        assertThat(search.status()).as("%s", search).isZero();
+    }
+
+    @Test
     void aVoteThatIsForgottenInARestartIsFound() throws IOException {
         Commands.Ended search =
                 searchExample(

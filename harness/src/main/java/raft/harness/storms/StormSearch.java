@@ -365,6 +365,9 @@ public final class StormSearch {
             leaderCount += Math.max(0, tried.results().leaders().size() - 1);
             nodeSeconds += tried.results().seconds();
         }
+        if (storm != null && (storm.strain.isTooMuch() || tried.results().operations() == 0)) {
+            styles.missed(storm.style);
+        }
         return storm != null && storm.strain.isTooMuch();
     }
 

@@ -2,8 +2,10 @@ package raft.harness.storms;
 
 import raft.harness.faults.AimedStorm.Episode;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -38,6 +40,8 @@ final class Styles {
     private final List<Episode> possible;
     private final List<Style> fruitful = new ArrayList<>();
     private final Set<String> seen = new HashSet<>();
+    private final Deque<Style> missed = new ArrayDeque<>();
+    private final Set<Style> repeated = new HashSet<>();
     private int count;
 
     Styles(long seed, List<Episode> possible) {
@@ -47,6 +51,9 @@ final class Styles {
 
     /** The circumstances take turns, so that a short search has had them all. */
     Style next() {
+        if (!missed.isEmpty()) {
+            return missed.removeFirst();
+        }
         int number = count++;
         return new Style(
                 episodes(number),
@@ -78,6 +85,13 @@ final class Styles {
 
     private Episode anyOf(List<Episode> some) {
         return some.get(random.nextInt(some.size()));
+    }
+
+    /** Gives a storm that had no chance a second one, because its turn may not come again. */
+    void missed(Style style) {
+        if (repeated.add(style)) {
+            missed.add(style);
+        }
     }
 
     void reached(Style style, Set<String> constellations) {

@@ -34,6 +34,18 @@ class RaftMessagesTest {
     }
 
     @Test
+    void aNodeThatOnlyGetsEntriesIsNoVoter() {
+        Scene learning = new Scene("", true);
+        learning.elect(1, 1, 0, 0, 2, 3, 4);
+        for (int follower = 2; follower <= 5; follower++) {
+            learning.accept(learning.append(1, follower, 1, 0, 0, 1, 0));
+        }
+
+        assertThat(learning.messages.voterCount()).isEqualTo(4);
+        assertThat(scene.messages.voterCount()).isEqualTo(5);
+    }
+
+    @Test
     void theCalmClusterTurnsAllRulesOn() {
         assertThat(scene.reading())
                 .endsWith("checked one leader per term, votes, logs, candidates' logs, commits");
