@@ -14,7 +14,7 @@ final class SearchOptionsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "--waive fresh-reads --workload counter, needs the workload register or cas-register",
+        "--waive fresh-reads --workload txn-list-append, needs the workload register",
         "--nodes 10, --nodes must be between 1 and 9",
         "--image any, fast clocks need nodes on this machine"
     })
