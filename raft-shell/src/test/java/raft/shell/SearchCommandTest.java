@@ -119,6 +119,28 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
     }
 
     @Test
+    void aMergedSearchLeadsToTheRunOfItsFinding() throws IOException {
+        Commands.Ended search =
+                searchExample(
+                        "self.term, self.vote, start, entries =",
+                        "self.term, _, start, entries =",
+                        "--budget 10m --fail-fast --no-shrink --shard 1/1");
+        String explain =
+                search.out()
+                        .lines()
+                        .filter(line -> line.contains("To explain"))
+                        .findFirst()
+                        .orElseThrow();
+
+        Commands.Ended merged =
+                new Commands(folder.resolve("merged"))
+                        .run("sim", "run", "--merge", folder.resolve("runs").toString());
+
+        assertThat(merged.status()).as("%s", merged).isOne();
+        assertThat(merged.out()).endsWith(explain.strip() + "\n");
+    }
+
+    @Test
     void aStaleReadDoesNotHideALostWrite() throws IOException {
         Commands.Ended search =
                 search(

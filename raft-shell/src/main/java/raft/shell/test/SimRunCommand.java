@@ -571,12 +571,21 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         }
         print("Saved in " + ShortPath.of(folder.path()));
         if (totals.failureCount() > 0) {
-            print("To explain: " + ShellWords.lab("why") + storeWords());
+            print("To explain: " + explanation());
             return ExitStatus.VIOLATION;
         }
         return totals.unknownSeeds().isEmpty() && !incomplete && missing.isEmpty()
                 ? ExitStatus.VALID
                 : ExitStatus.UNKNOWN;
+    }
+
+    /** A failure in real time cannot be replayed, so only its own run explains it. */
+    private String explanation() {
+        return firstFailures().stream()
+                .filter(failure -> Showed.REAL_TIME.equals(failure.simulation()))
+                .map(CampaignFolder.Failure::explain)
+                .findFirst()
+                .orElse(ShellWords.lab("why") + storeWords());
     }
 
     /** Returns whether there are such kinds of operation. */
