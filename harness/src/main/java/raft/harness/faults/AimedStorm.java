@@ -170,6 +170,7 @@ public final class AimedStorm {
     private final Random random;
     private final Ground ground;
     private final Chain chain;
+    private boolean hadBlackout;
 
     private AimedStorm(long seed, Ground ground) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
@@ -433,7 +434,10 @@ public final class AimedStorm {
         if (random.nextBoolean()) {
             hear(oneOf(Cue.ACKNOWLEDGEMENT, Cue.COMMIT));
         }
-        chain.fault(pick(BLACKOUTS), Target.ANY, 0, Trigger.TIME);
+        // The first blackout is the hardest one.
+        FaultKind power = hadBlackout ? null : pick(List.of(DISK_LOST_WRITES_ALL));
+        hadBlackout = true;
+        chain.fault(power == null ? pick(BLACKOUTS) : power, Target.ANY, 0, Trigger.TIME);
     }
 
     private void scatter() {

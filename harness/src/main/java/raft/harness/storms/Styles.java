@@ -55,12 +55,18 @@ final class Styles {
             return missed.removeFirst();
         }
         int number = count++;
+        boolean cutsPower = number % 5 == 1;
+        List<Episode> episodes = episodes(number);
+        if (cutsPower) {
+            // Slow nodes get only through the first episodes of a storm.
+            episodes.addFirst(Episode.BLACKOUT);
+        }
         return new Style(
-                episodes(number),
+                episodes,
                 number % 3 == 2,
                 REQUESTS_PER_ELECTION.get((number + 1 + number / 3) % REQUESTS_PER_ELECTION.size()),
                 number % 2 == 0 ^ number % 8 >= 4,
-                number % 5 == 1,
+                cutsPower,
                 number % 5 != 2 && number % 5 != 4);
     }
 
