@@ -274,7 +274,6 @@ public final class AimedStorm {
             return;
         }
         // The entries are overwritten, and their leader may lead again with a shorter log.
-
         chain.end(other);
         chain.await(ELECTED);
         chain.end(cut);

@@ -52,6 +52,10 @@ public record Finding(
         }
     }
 
+    private Finding(Kind kind, String rule, String words, Tried run) {
+        this(kind, rule, words, run, 1, 1, 1);
+    }
+
     private static final List<Rule> OF_PROCESSES =
             List.of(Rules.CRASH, Rules.PROGRAM, Rules.LOG_LINE);
 
@@ -65,18 +69,10 @@ public record Finding(
         for (Results.BrokenRule broken : results.brokenRules()) {
             Kind kind = kindOf(Rules.named(broken.rule()));
             if (worst == null || kind.compareTo(worst.kind) < 0) {
-                worst = new Finding(kind, broken.rule(), broken.words(), run, 1, 1, 1);
+                worst = new Finding(kind, broken.rule(), broken.words(), run);
             } else if (kind == Kind.CRASH && worst.kind == Kind.CRASH) {
                 // The end of a process and its last exception are told apart.
-                worst =
-                        new Finding(
-                                kind,
-                                worst.rule,
-                                worst.words + "\n" + broken.words(),
-                                run,
-                                1,
-                                1,
-                                1);
+                worst = new Finding(kind, worst.rule, worst.words + "\n" + broken.words(), run);
             }
         }
         if (results.explanation() == null || (worst != null && worst.kind.countsAtAnySpeed)) {
@@ -88,8 +84,7 @@ public record Finding(
                         : results.onlyStaleReads() ? Kind.STALE_READ : Kind.LOST_WRITE;
         return worst != null && worst.kind.compareTo(kind) < 0
                 ? worst
-                : new Finding(
-                        kind, Rules.LINEARIZABILITY.name(), results.explanation(), run, 1, 1, 1);
+                : new Finding(kind, Rules.LINEARIZABILITY.name(), results.explanation(), run);
     }
 
     private static Kind kindOf(Rule rule) {

@@ -252,7 +252,9 @@ public final class StormSearch {
             Tried tried = trials.next(LOOK_MILLIS);
             if (tried != null && !observer.isStopped()) {
                 throttle.sawLoad(observer.load());
-                boolean wasGivenUp = count(tried);
+                Storm storm = running.get(tried.trial().seed());
+                boolean wasGivenUp = storm != null && storm.strain.isTooMuch();
+                count(tried);
                 Finding seen = Finding.of(tried);
                 if (adapt(tried, wasGivenUp)
                         || (seen != null && seen.kind() != Finding.Kind.STALL)) {
@@ -263,7 +265,7 @@ public final class StormSearch {
             }
         }
         for (Tried tried : trials.stop()) {
-            var _ = count(tried);
+            count(tried);
             Finding last = Finding.of(tried);
             if (last != null && last.kind().countsAtAnySpeed && !isOver) {
                 judge(tried);
@@ -355,8 +357,7 @@ public final class StormSearch {
                 false);
     }
 
-    /** Returns whether the storm was given up. */
-    private boolean count(Tried tried) {
+    private void count(Tried tried) {
         Storm storm = running.remove(tried.trial().seed());
         if (storm != null && tried.results().operations() > 0) {
             styles.reached(storm.style, tried.constellations());
@@ -368,7 +369,6 @@ public final class StormSearch {
         if (storm != null && (storm.strain.isTooMuch() || tried.results().operations() == 0)) {
             styles.missed(storm.style);
         }
-        return storm != null && storm.strain.isTooMuch();
     }
 
     /** Returns whether the nodes could follow their clocks. */

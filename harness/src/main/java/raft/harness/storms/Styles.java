@@ -57,7 +57,7 @@ final class Styles {
         int number = count++;
         boolean cutsPower = number % 5 == 1;
         List<Episode> episodes = episodes(number);
-        if (cutsPower) {
+        if (cutsPower && episodes.getFirst() != Episode.BLACKOUT) {
             // Slow nodes get only through the first episodes of a storm.
             episodes.addFirst(Episode.BLACKOUT);
         }
