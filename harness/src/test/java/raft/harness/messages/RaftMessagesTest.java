@@ -37,7 +37,7 @@ class RaftMessagesTest {
     void aNodeThatOnlyGetsEntriesIsNoVoter() {
         Scene learning = new Scene("", true);
         learning.elect(1, 1, 0, 0, 2, 3, 4);
-        for (int follower = 2; follower <= 5; follower++) {
+        for (int follower = 5; follower >= 2; follower--) {
             learning.accept(learning.append(1, follower, 1, 0, 0, 1, 0));
         }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.checker.history.History;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -251,6 +253,7 @@ final class StormSearchTest {
     }
 
     @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES) // Without the finding, this search does not end.
     void aCrashThatNeedsAWholeStormIsConfirmedAtALaterTry() throws Exception {
 
         BiConsumer<Trial, ObjectNode> bug =
