@@ -12,6 +12,7 @@ import raft.checker.model.Model;
 import raft.checker.model.Operation;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -114,6 +115,7 @@ class Check {
     private final Options options;
     private final Meter meter;
     private boolean explains = true;
+    private boolean isWhole;
     private long operationCount;
     private final List<Race.Judged> judged = new ArrayList<>();
 
@@ -129,12 +131,24 @@ class Check {
         return this;
     }
 
+    /**
+     * Notes that the events are a whole history, so that their end shows what became of a write.
+     */
+    Check ofWholeHistory() {
+        isWhole = true;
+        return this;
+    }
+
     Verdict run() {
         try {
             Preparation preparation = Preparation.of(events, model, meter);
             operationCount = preparation.operationCount();
             meter.begin(operationCount);
-            return judgeAll(preparation.parts());
+            List<Part> parts = preparation.parts();
+            Verdict verdict = judgeAll(parts);
+            return isWhole && verdict instanceof Verdict.Violation found
+                    ? worst(found, parts)
+                    : verdict;
         } catch (Meter.Spent e) {
             return unknown("before the search began");
         } catch (OutOfMemoryError e) {
@@ -142,6 +156,36 @@ class Check {
             // not crash.
             judged.clear();
             return unknown("because the heap is too small");
+        }
+    }
+
+    /** Explains the worst and first of the {@link WrongAnswers} instead, if there is one. */
+    private Verdict worst(Verdict.Violation found, List<Part> parts) {
+        try {
+            List<WrongAnswers.Found> all = WrongAnswers.in(events, parts, model, meter);
+            WrongAnswers.Found worst =
+                    all.stream()
+                            .min(
+                                    Comparator.comparing(
+                                            WrongAnswers.Found::answer, WrongAnswer.WORST_FIRST))
+                            .orElse(null);
+            if (worst == null) {
+                return found;
+            }
+            String more =
+                    (worst.answer().fate()
+                                    + " "
+                                    + worst.answer()
+                                            .othersAmong(
+                                                    all.stream()
+                                                            .map(WrongAnswers.Found::answer)
+                                                            .toList()))
+                            .strip();
+            Verdict.Explanation why =
+                    new Explainer(this, events, model, worst.part(), meter, true).explain(worst);
+            return new Verdict.Violation(operationCount, more.isEmpty() ? why : why.adding(more));
+        } catch (Meter.Spent | OutOfMemoryError e) {
+            return found;
         }
     }
 

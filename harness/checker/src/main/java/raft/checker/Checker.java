@@ -47,7 +47,9 @@ public final class Checker {
         if (level != null) {
             return new TransactionCheck(level, meter).run(history.events(), false).verdict();
         }
-        return new Check(history.events(), model, Check.Options.DEFAULT, meter).run();
+        return new Check(history.events(), model, Check.Options.DEFAULT, meter)
+                .ofWholeHistory()
+                .run();
     }
 
     /**
@@ -106,6 +108,8 @@ public final class Checker {
 
     static Verdict check(
             List<HistoryEvent> events, Model model, Budget budget, Check.Options options) {
-        return new Check(events, model, options, new Meter(budget, Progress.NONE)).run();
+        return new Check(events, model, options, new Meter(budget, Progress.NONE))
+                .ofWholeHistory()
+                .run();
     }
 }

@@ -81,6 +81,9 @@ final class Explainer {
     private final boolean certain;
     private int steps;
 
+    /** What the whole history shows about the answer that is explained, if that is known. */
+    private @Nullable WrongAnswer known;
+
     /**
      * @param certain whether the violation needs no confirmation
      */
@@ -134,6 +137,12 @@ final class Explainer {
         boolean confirmed() {
             return sub instanceof Impossible;
         }
+    }
+
+    /** Explains an answer that {@link WrongAnswers} has found. */
+    Verdict.Explanation explain(WrongAnswers.Found found) {
+        known = found.answer();
+        return explain(found.contradiction()).why();
     }
 
     Explained explain(Impossible impossible) {
@@ -206,6 +215,9 @@ final class Explainer {
     }
 
     private @Nullable HistoryEvent wrongAnswer(Impossible found, int stuck) {
+        if (known != null) {
+            return known.first().end();
+        }
         int operation =
                 found.reason() == null ? stuck : Mistake.subject(found.reason(), found.culprits());
         return operation < 0 || part.crashed(operation)
@@ -214,6 +226,9 @@ final class Explainer {
     }
 
     private String mistake(Impossible found, int stuck, Verdict.@Nullable DeadEnd deadEnd) {
+        if (known != null) {
+            return known.headline();
+        }
         if (found.reason() != null) {
             return Mistake.of(events, part, found.reason(), found.culprits());
         }
@@ -764,7 +779,7 @@ final class Explainer {
 
     private String neverWritten(Part where, int reader) {
         int end = where.completions()[reader];
-        HistoryEvent failed =
+        WrongAnswer.Call failed =
                 end < 0
                         ? null
                         : Mistake.failedWrite(
@@ -775,11 +790,11 @@ final class Explainer {
                 + (failed == null
                         ? ", but nobody ever wrote " + wanted(where, reader) + "."
                         : ", but the "
-                                + failed.f()
+                                + failed.invocation().f()
                                 + " of this value by process "
-                                + failed.process()
+                                + failed.invocation().process()
                                 + " (event "
-                                + failed.index()
+                                + failed.invocation().index()
                                 + ") is recorded as failed.");
     }
 

@@ -7,10 +7,12 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Names an answer of a counter or a queue that lacks something. The missing change is called lost
- * only if no later answer has it. {@link LostWrites} decides the same for registers.
+ * Names an answer of a counter, a queue, a set or a list that lacks something. The missing change
+ * is called lost only if no later answer has it. {@link LostWrites} decides the same for registers.
  */
 final class Losses {
     private Losses() {}
@@ -33,6 +35,37 @@ final class Losses {
                                         taken.contains(
                                                 events.get(part.invocations()[enqueue]).value()));
         return allTaken ? "Missed element" : "Lost element";
+    }
+
+    /**
+     * @param added an addition to a set or a list, or a read that showed an element
+     * @param read a later read that lacks the element
+     */
+    static String ofElement(List<HistoryEvent> events, Part part, int added, int read) {
+        HistoryEvent addition = events.get(part.invocations()[added]);
+        List<HistoryEvent> later =
+                IntStream.range(read, part.operationCount())
+                        .filter(i -> !part.crashed(i))
+                        .map(i -> part.completions()[i])
+                        .mapToObj(events::get)
+                        .filter(Mistake::isRead)
+                        .toList();
+        Set<Value> newer =
+                IntStream.range(added + 1, part.operationCount())
+                        .filter(i -> part.invocations()[i] > part.completions()[added])
+                        .mapToObj(i -> events.get(part.invocations()[i]).value())
+                        .collect(Collectors.toSet());
+        // A node that shows a newer element does not merely lag.
+        boolean isLost =
+                !Mistake.isRead(addition)
+                        && later.stream().noneMatch(one -> shown(one).contains(addition.value()))
+                        && later.stream()
+                                .anyMatch(one -> shown(one).stream().anyMatch(newer::contains));
+        return isLost ? "Lost element" : "Stale read";
+    }
+
+    private static List<Value> shown(HistoryEvent answer) {
+        return answer.value() instanceof Value.Seq(List<Value> elements) ? elements : List.of();
     }
 
     /**

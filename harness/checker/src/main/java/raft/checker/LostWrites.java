@@ -4,83 +4,158 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
 
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
- * Distinguishes a lost write from a stale read. In both cases, a read that follows a write returns
- * an older value.
- *
- * <p>After a stale read, the new value still exists, but the node that answered had not applied the
- * write yet. So a write counts as lost only if
+ * Tells a lost write from a stale read. In both cases, an answer has a value that a write had
+ * replaced. After a stale read, the new value still exists. So a write counts as lost only if no
+ * later answer shows it, and one of these holds:
  *
  * <ul>
- *   <li>clients saw neither its value nor a value that may have replaced it;
- *   <li>the node that returned the older value was up to date: in an earlier read, it had returned
- *       the value of a second write. That write went to another key through another node, and began
- *       after the lost write was acknowledged;
- *   <li>no fault began or ended between that earlier read and the read of the older value, so the
- *       node did not restart with an older state.
+ *   <li>a cas succeeded on the old value;
+ *   <li>a majority of the nodes returned the old value, long after the write;
+ *   <li>the old value is the key's last answer, after all faults had ended;
+ *   <li>the node was up to date. It had returned the value of a write that went through another
+ *       node and began after the lost one was acknowledged, and no fault began or ended since. In a
+ *       store with one log for all keys, it must have applied the lost write too.
  * </ul>
- *
- * <p>In a store with one log for all keys, a node that has applied the second write must have
- * applied the lost one too.
  */
 final class LostWrites {
-    private LostWrites() {}
+    /** A healthy node does not lag for this long. */
+    private static final long LONG_NANOS = 1_000_000_000;
+
+    /** Each test for an up-to-date node reads the whole history. */
+    private static final int TESTS_MAX = 20;
 
     /** A value of a key. */
     private record Written(Value key, Value value) {}
 
     /**
-     * @param write the index of a write or cas among the operations of {@code part}
-     * @param read the index of a read that began after the write and returned an older value
+     * @param seenAgain the first operation after the first wrong answer that shows a write which
+     *     that answer lacks; or -1
      */
-    static boolean isLost(List<HistoryEvent> events, Part part, int write, int read) {
-        int acknowledged = part.completions()[write];
-        return acknowledged >= 0
-                && events.get(acknowledged).type() == Type.OK
-                && !wasSeen(events, part, write)
-                && isUpToDate(events, acknowledged, part, read);
-    }
+    record Fate(WrongAnswer.Kind kind, int seenAgain) {}
 
-    private static boolean wasSeen(List<HistoryEvent> events, Part part, int write) {
-        int began = part.invocations()[write];
-        Set<Value> newer = new HashSet<>();
-        for (int i = 0; i < part.operationCount(); i++) {
-            HistoryEvent call = events.get(part.invocations()[i]);
-            int end = part.completions()[i];
-            if (!Mistake.isRead(call) && (end < 0 || end > began)) {
-                newer.add(Mistake.written(call));
+    private final List<HistoryEvent> events;
+    private final Set<String> nodes = new HashSet<>();
+
+    /** The event at which the last fault had ended; beyond all events if that is not recorded. */
+    private int healed = Integer.MAX_VALUE;
+
+    private boolean hasFaults;
+    private int testCount;
+
+    LostWrites(List<HistoryEvent> events) {
+        this.events = events;
+        Set<Value> active = new HashSet<>();
+        for (int i = 0; i < events.size(); i++) {
+            HistoryEvent event = events.get(i);
+            hasFaults |= event.process() == HistoryEvent.NEMESIS;
+            if (event.process() != HistoryEvent.NEMESIS) {
+                if (event.node() != null) {
+                    nodes.add(event.node());
+                }
+            } else if (event.f().equals("inject") && event.type() == Type.INVOKE) {
+                active.add(event.key());
+                healed = Integer.MAX_VALUE;
+            } else if (event.type() == (event.f().equals("heal") ? Type.OK : Type.FAIL)) {
+                healed = active.remove(event.key()) && active.isEmpty() ? i : healed;
             }
         }
-        Value value = Mistake.written(events.get(began));
-        for (int i = 0; i < part.operationCount(); i++) {
-            HistoryEvent call = events.get(part.invocations()[i]);
-            int end = part.completions()[i];
-            if (end < 0 || events.get(end).type() != Type.OK) {
-                continue;
-            }
-            Value seen =
-                    switch (call.f()) {
-                        case "read", "get" -> events.get(end).value();
-                        case "cas" -> ((Value.Seq) call.value()).values().getFirst();
-                        case "write", "put" -> null;
-                        // An append or a delete may hide the value, so count it as seen.
-                        default -> value;
-                    };
-            if (value.equals(seen) || (end > began && newer.contains(seen))) {
-                return true;
-            }
-        }
-        return false;
     }
 
-    private static boolean isUpToDate(
-            List<HistoryEvent> events, int acknowledged, Part part, int read) {
+    /**
+     * @param misses the answers with one old value, in the order of their ends
+     * @param settled the event by which the write that the first one lacks had taken effect
+     */
+    Fate fate(RegisterPart register, List<WrongAnswers.Miss> misses, int settled) {
+        Part part = register.part();
+        WrongAnswers.Miss first = misses.getFirst();
+        int last = misses.getLast().operation();
+        int[] seeing = seeing(register, first, last);
+        if (seeing.length == 0) {
+            boolean isLost = isLost(register, misses, settled);
+            return new Fate(isLost ? WrongAnswer.Kind.LOST_WRITE : WrongAnswer.Kind.STALE_READ, -1);
+        }
+        String node = node(part, first.operation());
+        boolean staysBehind =
+                isLong(part.completions()[first.operation()], part.completions()[last])
+                        && misses.stream().allMatch(one -> node(part, one.operation()).equals(node))
+                        && IntStream.range(last + 1, part.operationCount())
+                                .noneMatch(i -> !part.crashed(i) && node(part, i).equals(node))
+                        && IntStream.of(seeing).noneMatch(i -> node(part, i).equals(node))
+                        && (part.invocations()[last] > healed || !hasFaults);
+        return new Fate(
+                staysBehind ? WrongAnswer.Kind.DISAGREEMENT : WrongAnswer.Kind.STALE_READ,
+                seeing[0]);
+    }
+
+    /**
+     * Returns the operations that began after the first wrong answer, and found the write that it
+     * lacks, a later one that the answers lack too, or a cas that builds on these.
+     */
+    private static int[] seeing(RegisterPart register, WrongAnswers.Miss first, int last) {
+        Part part = register.part();
+        BitSet newer = new BitSet();
+        newer.set(register.produced(first.replacement()));
+        int began = part.invocations()[first.replacement()];
+        for (int i = 0; i < part.operationCount(); i++) {
+            boolean isLacked =
+                    !part.crashed(i)
+                            && part.completions()[i] > began
+                            && part.completions()[i] < part.invocations()[last]
+                            && register.needed(i) != register.needed(last);
+            boolean buildsOnIt = register.needed(i) >= 0 && newer.get(register.needed(i));
+            if (register.produced(i) >= 0 && (isLacked || buildsOnIt)) {
+                newer.set(register.produced(i));
+            }
+        }
+        newer.clear(register.needed(last));
+        return IntStream.range(first.operation() + 1, part.operationCount())
+                .filter(i -> part.invocations()[i] > part.completions()[first.operation()])
+                .filter(i -> !part.crashed(i) && register.kinds()[i] != RegisterPart.REFUSED)
+                .filter(i -> register.needed(i) >= 0 && newer.get(register.needed(i)))
+                .toArray();
+    }
+
+    private boolean isLost(RegisterPart register, List<WrongAnswers.Miss> misses, int settled) {
+        Part part = register.part();
+        int last = misses.getLast().operation();
+        long nodeCount =
+                misses.stream()
+                        .filter(one -> isLong(settled, part.invocations()[one.operation()]))
+                        .map(one -> node(part, one.operation()))
+                        .distinct()
+                        .count();
+        boolean isLastAnswer =
+                IntStream.range(last + 1, part.operationCount())
+                        .noneMatch(
+                                i -> !part.crashed(i) && register.kinds()[i] == RegisterPart.READ);
+        return misses.stream().anyMatch(one -> register.produced(one.operation()) >= 0)
+                || nodeCount > Math.max(1, nodes.size() / 2)
+                || (isLastAnswer
+                        && part.invocations()[last] > healed
+                        && isLong(settled, part.invocations()[last]))
+                || (testCount++ < TESTS_MAX
+                        && isUpToDate(settled, part, misses.getFirst().operation()));
+    }
+
+    private boolean isLong(int from, int to) {
+        return events.get(to).timeNanos() - events.get(from).timeNanos() >= LONG_NANOS;
+    }
+
+    private String node(Part part, int operation) {
+        return Objects.requireNonNullElse(events.get(part.completions()[operation]).node(), "");
+    }
+
+    private boolean isUpToDate(int acknowledged, Part part, int read) {
         String node = events.get(part.completions()[read]).node();
         Map<Long, HistoryEvent> open = new HashMap<>();
         Set<Written> earlier = new HashSet<>();

@@ -59,6 +59,15 @@ final class Mistake {
                 + ".";
     }
 
+    /**
+     * Names an answer with an old value.
+     *
+     * @param newer an operation that had written or read a newer one before
+     */
+    static String ofOldValue(List<HistoryEvent> events, Part part, int late, int newer) {
+        return new Mistake(events, part, new int[] {late, newer}).stale(0, 1);
+    }
+
     /** Returns the culprit whose answer {@link #of} calls wrong. */
     static int subject(Contradiction reason, int[] culprits) {
         return culprits[
@@ -143,7 +152,7 @@ final class Mistake {
 
     private String endedTooEarly() {
         if (answer(1) instanceof Value.Seq) {
-            return kind("Stale read")
+            return kind(Losses.ofElement(events, part, culprits[0], culprits[1]))
                     + who(1)
                     + " missed what "
                     + who(0)
@@ -186,11 +195,11 @@ final class Mistake {
     }
 
     /**
-     * Returns the invocation of a failed attempt to write {@code value}, or null if there is none.
+     * Returns a failed attempt to write {@code value}, or null if there is none.
      *
      * @param reader the operation that saw {@code value}; only writes to its key count
      */
-    static @Nullable HistoryEvent failedWrite(
+    static WrongAnswer.@Nullable Call failedWrite(
             List<HistoryEvent> events, HistoryEvent reader, Value value) {
         Map<Long, HistoryEvent> open = new HashMap<>();
         for (HistoryEvent event : events) {
@@ -204,7 +213,7 @@ final class Mistake {
                     && call.key().equals(reader.key())
                     && !isRead(call)
                     && written(call).equals(value)) {
-                return call;
+                return new WrongAnswer.Call(call, event);
             }
         }
         return null;
@@ -221,21 +230,6 @@ final class Mistake {
         HistoryEvent change = call(newer);
         boolean read = isRead(change);
         String what = Value.shown(read ? answer(newer) : written(change));
-        if (!read
-                && isRead(call(late))
-                && LostWrites.isLost(events, part, culprits[newer], culprits[late])) {
-            return kind("Lost write")
-                    + shortened(what)
-                    + " was acknowledged, but "
-                    + apart(newer, late)
-                    + " later "
-                    + who(late)
-                    + " returned the older "
-                    + shortened(Value.shown(answer(late)))
-                    + ", and nobody ever read "
-                    + shortened(what)
-                    + ".";
-        }
         return kind(isRead(call(late)) ? "Stale read" : "Stale " + call(late).f())
                 + did(late)
                 + ", but "
@@ -281,7 +275,7 @@ final class Mistake {
                 : who(culprit) + " accepted " + asked(culprit);
     }
 
-    private static String shortened(String text) {
+    static String shortened(String text) {
         return text.length() <= VALUE_LENGTH
                 ? text
                 : "…" + text.substring(text.length() - VALUE_LENGTH);

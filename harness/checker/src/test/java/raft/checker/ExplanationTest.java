@@ -37,7 +37,7 @@ class ExplanationTest {
     /** Checks a history with a fake clock, so the result does not depend on the machine's speed. */
     private static Verdict checked(List<HistoryEvent> events, Model model) {
         var meter = new Meter(Budget.DEFAULT, Checker.Progress.NONE, new CountingClock());
-        return new Check(events, model, Check.Options.DEFAULT, meter).run();
+        return new Check(events, model, Check.Options.DEFAULT, meter).ofWholeHistory().run();
     }
 
     @TestFactory
@@ -226,8 +226,8 @@ class ExplanationTest {
         add(events, 1, "read", 3, Value.of(382), "n1", 55_011);
         assertThat(summary(events))
                 .startsWith(
-                        "Lost write of key 3: 397 was acknowledged, but 55 s later n1 returned the"
-                                + " older 382, and nobody ever read 397.");
+                        "Lost write of key 3: n1 acknowledged 397, but 55 s later n1 returned"
+                                + " 382.");
         // Without the read of key 4, n1 might just be lagging.
         events.subList(known, known + 4).clear();
         assertThat(summary(events))
@@ -259,8 +259,8 @@ class ExplanationTest {
         events.remove(3);
         assertThat(summary(events))
                 .startsWith(
-                        "Key 5 went back in time: a client read 522, and 30 s later another one"
-                                + " read the older 516.");
+                        "Stale read of key 5: n2 returned 516, but 522 had been read 30 s"
+                                + " earlier.");
     }
 
     private static String summary(List<HistoryEvent> events) {
