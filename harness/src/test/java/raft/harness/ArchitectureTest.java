@@ -51,14 +51,16 @@ final class ArchitectureTest {
                 "messages | cluster faults judge plan program",
                 "wire | cluster decode faults host judge links messages",
                 "bin | checker.history cluster coverage docker.engine faults host judge launcher"
-                        + " links messages plan program sim",
+                        + " links messages plan program run sim",
                 "course | bin judge plan program sim",
                 "run | base checker checker.history checker.model faults workload cluster judge"
                         + " plan report earlier",
                 "follow | checker.history cluster system host run report",
                 "subject | faults workload host netns cluster system protocol judge run follow"
                         + " compose program docker docker.engine plan sim bin decode messages wire",
-                "report | checker.history checker.model checker.txn checker judge faults earlier",
+                "why | checker checker.history cluster faults judge",
+                "report | checker.history checker.model checker.txn checker cluster judge faults"
+                        + " earlier why",
                 "storms | checker.history cluster faults judge plan report shards",
                 "earlier | judge",
                 "serve | report",

@@ -10,27 +10,24 @@ import picocli.CommandLine.Parameters;
 import raft.checker.EventLine;
 import raft.checker.Verdict;
 import raft.checker.history.History;
-import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Reading;
 import raft.checker.model.Isolation;
-import raft.checker.txn.Anomaly;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
-import raft.harness.judge.Rules;
 import raft.harness.plan.NodeChoice;
 import raft.harness.report.Counterexample;
-import raft.harness.report.Failure;
-import raft.harness.report.OperationsPicture;
-import raft.harness.report.RawAnswers;
+import raft.harness.report.Explained;
 import raft.harness.report.RunFiles;
 import raft.harness.report.RunSummary;
 import raft.harness.report.ShortPath;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
+import raft.harness.why.Diagnosis;
+import raft.harness.why.Failure;
 import raft.shell.command.Candidates;
 import raft.shell.command.Consent;
 import raft.shell.command.DurationOption;
@@ -38,12 +35,12 @@ import raft.shell.history.Histories;
 import raft.shell.history.HistoryCheck;
 import raft.shell.history.MeaningOptions;
 import raft.shell.live.UsageException;
+import raft.shell.view.ExplanationView;
 import raft.shell.view.TextLines;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,21 +48,21 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /**
- * {@code ./raft why}: shows the operations that contradict each other and what the cluster did. For
- * a run that can be repeated, it also shows what led to the violation.
+ * {@code ./raft why}: shows the {@link Diagnosis} of a violation. A run that saved no history is
+ * repeated for that.
  */
 @Command(
         name = "why",
         mixinStandardHelpOptions = true,
         header = "Explain a violation",
-        description =
-                "Explain a violation: what went wrong, what the cluster did, and what led to it.",
+        description = "Explain a violation: what went wrong, in which step, and where to look.",
         footer = {"Examples:", "  ./raft why", "  ./raft why latest --save stale-read"})
 public final class WhyCommand implements Callable<Integer> {
-    private static final int EVENTS_SHOWN = 40;
 
     /** Number of recent runs in which to look for a violation. */
     private static final int RUNS_SEARCHED = 500;
@@ -175,7 +172,7 @@ public final class WhyCommand implements Callable<Integer> {
         try (HistoryIndex history = histories.open(name, reading)) {
             // The recorded counterexample is for the recorded model. Broken rules always count.
             Counterexample why = checksAgain() ? null : Counterexample.of(files, history);
-            List<Failure> failures = Failure.of(files, history, why);
+            List<Failure> failures = Explained.failures(files, history, why);
             if (failures.isEmpty() && !checksAgain() && hasReasons(files)) {
                 return printReasons(files);
             }
@@ -191,15 +188,15 @@ public final class WhyCommand implements Callable<Integer> {
                             histories.err().println("raft: " + unknown.reason());
                     case Verdict.Violation violation -> {
                         why = Counterexample.of(violation.explanation(), history);
-                        failures = Failure.of(files, history, why);
                     }
                 }
             }
-            Failure.Context context = failures.getFirst().context(files, history);
             HistoryHeader header =
                     checked == null ? history.header() : checked.applied(history.header());
+            Explained explained = Objects.requireNonNull(Explained.of(files, history, header, why));
+            why = explained.example();
             if (save != null && why != null) {
-                keep(why, context, files, header, save);
+                keep(why, explained.diagnosis(), files, header, save);
             } else if (save != null) {
                 histories
                         .err()
@@ -208,20 +205,9 @@ public final class WhyCommand implements Callable<Integer> {
                                         + " other");
             }
             if (histories.json()) {
-                printJson(failures, why, context, files);
+                printJson(explained, files);
             } else {
-                print(failures, why, context);
-                // printStory replays the run with the recorded model. Skip it if the violation was
-                // found with another model.
-                boolean isRecorded =
-                        why == null
-                                || (!meaningOptions.isGiven()
-                                        && (model == null
-                                                || model.equals(history.header().model())));
-                if (failures.getFirst().hasMoment()
-                        && (!isRecorded || !replays.printStory(files))) {
-                    printMessages(failures.getFirst().lastMessages(files, history));
-                }
+                print(explained, files, checked == null ? List.of() : checked.notes());
                 printRepeat(files);
             }
             return Outcome.VIOLATION.exitStatus();
@@ -319,14 +305,12 @@ public final class WhyCommand implements Callable<Integer> {
         return outcome.exitStatus();
     }
 
-    private void printJson(
-            List<Failure> failures,
-            @Nullable Counterexample why,
-            Failure.Context context,
-            RunFiles files) {
+    private void printJson(Explained explained, RunFiles files) {
+        List<Failure> failures = explained.failures();
+        Counterexample why = explained.example();
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("verdict", Outcome.VIOLATION.label());
-        object.put("explanation", failures.getFirst().words());
+        object.put("explanation", why == null ? failures.getFirst().words() : why.summary());
         object.put("rules", failures.stream().map(Failure::rule).toList());
         object.put("ruleNames", failures.stream().map(one -> one.rule().name()).toList());
         object.put(
@@ -341,74 +325,45 @@ public final class WhyCommand implements Callable<Integer> {
         }
         object.put("answers", why == null ? List.of() : why.answers());
         object.put("reasons", files.texts("reasons"));
-        object.put("situation", context.situation());
-        object.put("surroundings", context.surroundings());
+        object.put("situation", explained.diagnosis().situation());
+        object.put(
+                "surroundings",
+                Stream.concat(
+                                explained.diagnosis().surroundings().stream(),
+                                files.texts("stuckNodes").stream())
+                        .toList());
+        object.put("diagnosis", explained.diagnosis());
         histories.out().println(JsonMapper.shared().writeValueAsString(object));
     }
 
-    private void print(
-            List<Failure> failures, @Nullable Counterexample why, Failure.Context context) {
-        PrintWriter out = histories.out();
-        for (Failure failure : failures) {
-            failure.words().lines().forEach(this::say);
-            if (failure.equals(failures.getFirst()) && !context.situation().isEmpty()) {
-                say(context.situation());
-            }
-            if (!failure.rule().equals(Rules.NONE)) {
-                say(failure.headline() + ".");
-            }
-            out.println();
+    /**
+     * @param notes the assumptions of a check that has just run
+     */
+    private void print(Explained explained, RunFiles files, List<String> notes) {
+        // Most warnings are about exceptions, and count only if the nodes' output is gone.
+        List<String> warnings =
+                explained.diagnosis().exceptions().isEmpty() ? files.texts("warnings") : List.of();
+        List<String> untold =
+                Stream.concat(notes.stream(), warnings.stream())
+                        .distinct()
+                        .filter(note -> !explained.diagnosis().words().contains(note))
+                        .toList();
+        ExplanationView.lines(explained, true, untold, histories.width())
+                .forEach(histories.out()::println);
+        List<String> more = new ArrayList<>(files.texts("stuckNodes"));
+        more.addAll(explained.otherFindings());
+        if (!more.isEmpty()) {
+            histories.out().println();
+            histories.out().println("Other findings:");
+            more.forEach(
+                    line ->
+                            TextLines.wrap("  ", line, histories.width())
+                                    .forEach(histories.out()::println));
         }
-        if (why != null && !why.events().isEmpty()) {
-            printOperations(why);
-        }
-        if (!context.surroundings().isEmpty()) {
-            out.println("What the cluster was doing:");
-        }
-        context.surroundings()
-                .forEach(
-                        line ->
-                                TextLines.wrap("  ", line, histories.width())
-                                        .forEach(out::println));
-    }
-
-    private void printOperations(Counterexample why) {
-        PrintWriter out = histories.out();
-        int width = histories.width();
-        out.println("The operations that matter:");
-        OperationsPicture.draw(why.events(), width).forEach(out::println);
-        out.println();
-        List<HistoryEvent> events = why.anomaly() == null ? why.events() : why.lastEvents();
-        for (HistoryEvent event : events.subList(0, Math.min(EVENTS_SHOWN, events.size()))) {
-            if (why.anomaly() == null) {
-                out.println(TextLines.fit(EventLine.of(event), width));
-            } else {
-                TextLines.wrap(
-                                "  ",
-                                Anomaly.Party.nameOf(event.index()) + ": " + event.shownValue(),
-                                width)
-                        .forEach(out::println);
-            }
-        }
-        if (events.size() > EVENTS_SHOWN) {
-            out.println("  … and " + (events.size() - EVENTS_SHOWN) + " more events");
-        }
-        RawAnswers.lines(why.answers()).forEach(out::println);
-        out.println();
     }
 
     private void say(String sentence) {
         TextLines.wrap("", sentence, histories.width()).forEach(histories.out()::println);
-    }
-
-    private void printMessages(List<String> messages) {
-        if (!messages.isEmpty()) {
-            PrintWriter out = histories.out();
-            out.println();
-            out.println("The last messages of each type:");
-            messages.forEach(
-                    line -> TextLines.wrap("  ", line, histories.width()).forEach(out::println));
-        }
     }
 
     private void printRepeat(RunFiles files) throws IOException {
@@ -419,6 +374,13 @@ public final class WhyCommand implements Callable<Integer> {
         }
         Path scenario = files.folder().resolve(ScenarioFile.NAME);
         Showed showed = Files.exists(scenario) ? ScenarioFile.showed(scenario) : Showed.NOTHING;
+        if (showed.digest() != null) {
+            histories
+                    .out()
+                    .println(
+                            "To go back in time, type in './raft': load "
+                                    + ShortPath.argument(files.folder()));
+        }
         if (showed.isFailureElsewhere() && !showed.simulation().equals(Showed.REAL_TIME)) {
             say("Another version of the lab saved this run, so its seed may give other faults.");
             histories
@@ -432,7 +394,7 @@ public final class WhyCommand implements Callable<Integer> {
 
     private static void keep(
             Counterexample why,
-            Failure.Context context,
+            Diagnosis diagnosis,
             RunFiles files,
             HistoryHeader header,
             String prefix)
@@ -448,8 +410,8 @@ public final class WhyCommand implements Callable<Integer> {
         words.append(why.summary()).append("\n\n## Its events\n\n```\n");
         why.events().forEach(event -> words.append(EventLine.of(event)).append('\n'));
         words.append("```\n\n## What the cluster was doing\n\n");
-        words.append(context.situation()).append(context.situation().isEmpty() ? "" : "\n\n");
-        context.surroundings().forEach(line -> words.append("* ").append(line).append('\n'));
+        words.append(diagnosis.situation()).append(diagnosis.situation().isEmpty() ? "" : "\n\n");
+        diagnosis.surroundings().forEach(line -> words.append("* ").append(line).append('\n'));
         if (files.test().has("seed")) {
             words.append("\n## Origin\n\n");
             words.append("* cluster: ").append(files.test().path("cluster").asString("?"));

@@ -1,21 +1,20 @@
 package raft.shell;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine;
 
-import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
 import raft.harness.plan.NodeChoice;
-import raft.harness.report.RunFiles;
+import raft.harness.report.Explained;
 import raft.harness.report.ShortPath;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
 import raft.harness.sim.travel.JourneyFile;
-import raft.harness.sim.travel.Recorded;
-import raft.harness.sim.travel.Story;
-import raft.harness.sim.travel.Travel;
+import raft.harness.why.Diagnosis;
 import raft.shell.command.Consent;
 import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;
@@ -24,7 +23,6 @@ import raft.shell.live.Session;
 import raft.shell.live.UsageException;
 import raft.shell.repl.LineWords;
 import raft.shell.test.SimReplayCommand;
-import raft.shell.view.StoryView;
 import raft.shell.view.TextLines;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -32,7 +30,6 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,17 +39,16 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 
 /**
- * The part of {@code ./raft why} that repeats a simulated run. It tells what led to a violation
- * only if the replay has the digest of the original.
+ * The part of {@code ./raft why} that repeats a simulated run. It explains a violation only if the
+ * replay has the digest of the original.
  */
 final class WhyReplays {
-    private static final int STORY_LINES = 8;
 
     private final Histories histories;
     private final Consent consent;
 
     /** The exit status of 'sim replay', and whether its run differed from the original. */
-    private record Replayed(int status, boolean wasOtherRun) {}
+    private record Replayed(int status, boolean wasOtherRun, @Nullable Explained explained) {}
 
     WhyReplays(Histories histories, Consent consent) {
         this.histories = histories;
@@ -74,14 +70,13 @@ final class WhyReplays {
             line = repeat;
         }
         Showed original = failure.showed();
-        if (histories.json()) {
-            return printJson(original, failure.what(), repeat);
-        }
         Path saved = found.folder().resolve("failures.jsonl");
+        if (histories.json()) {
+            return printJson(
+                    original, failure.what(), repeat, diagnosis(line, original, saved, false));
+        }
         consent.require(nodesOf(line, saved), saved);
-        say("The newest violation is from 'sim run', seed " + failure.seed() + ". Repeating it:");
-        histories.out().println(repeat);
-        histories.out().println();
+        say("The newest violation is from 'sim run', seed " + failure.seed() + ".");
         Replayed replayed = replay(line + trust(), original);
         if (replayed.wasOtherRun) {
             histories.out().println();
@@ -142,14 +137,16 @@ final class WhyReplays {
         String repeat =
                 ShellWords.lab("sim replay ") + ShellWords.quoted(file.toString()) + nodes.words();
         if (histories.json()) {
-            return printJson(original, requirement(original), repeat);
+            return printJson(
+                    original,
+                    requirement(original),
+                    repeat,
+                    diagnosis(repeat, original, file, !given.words().isEmpty()));
         }
         if (given.words().isEmpty()) {
             consent.require(nodes, file);
         }
-        say("Repeating the saved run:");
-        histories.out().println(repeat);
-        histories.out().println();
+
         return conclude(replay(repeat + trust(), original), original, repeat);
     }
 
@@ -162,7 +159,23 @@ final class WhyReplays {
         return original.rule().isEmpty() ? "" : Rules.named(original.rule()).requirement();
     }
 
-    private int printJson(Showed original, String explanation, String repeat) {
+    /** Returns null if the run may not or cannot be repeated. The saved facts need no replay. */
+    private @Nullable Diagnosis diagnosis(
+            String line, Showed original, Path saved, boolean namesNodes) {
+        try {
+            if (!namesNodes) {
+                consent.require(nodesOf(line, saved), saved);
+            }
+        } catch (UsageException e) {
+            return null;
+        }
+        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+        Explained explained = replay(line + trust(), original, nowhere, nowhere).explained;
+        return explained == null ? null : explained.diagnosis();
+    }
+
+    private int printJson(
+            Showed original, String explanation, String repeat, @Nullable Diagnosis diagnosis) {
         Outcome verdict =
                 original.verdict().isEmpty() ? Outcome.UNKNOWN : Outcome.of(original.verdict());
         Map<String, Object> object = new LinkedHashMap<>();
@@ -172,6 +185,9 @@ final class WhyReplays {
         object.put("rules", names);
         object.put("ruleNames", names);
         object.put("repeat", repeat);
+        if (diagnosis != null) {
+            object.put("diagnosis", diagnosis);
+        }
         if (original.digest() != null) {
             object.put("digest", original.digest());
         }
@@ -181,6 +197,10 @@ final class WhyReplays {
 
     /** Runs a command line of 'sim replay'. */
     private Replayed replay(String line, Showed original) {
+        return replay(line, original, histories.out(), histories.err());
+    }
+
+    private Replayed replay(String line, Showed original, PrintWriter out, PrintWriter err) {
         List<SimReplayCommand> ran = new ArrayList<>();
         try (Session there = new Session(histories.root(), _ -> {})) {
             var call = translated(there, line);
@@ -195,8 +215,11 @@ final class WhyReplays {
                                 }
                                 return usual.execute(parsed);
                             });
-            int status = call.execute(histories.out(), histories.err());
-            return new Replayed(status, ran.stream().anyMatch(SimReplayCommand::wasOtherRun));
+            int status = call.execute(out, err);
+            return new Replayed(
+                    status,
+                    ran.stream().anyMatch(SimReplayCommand::wasOtherRun),
+                    ran.isEmpty() ? null : ran.getFirst().explained());
         }
     }
 
@@ -206,7 +229,8 @@ final class WhyReplays {
         if (replayed.status != ExitStatus.VIOLATION) {
             return replayed.status;
         }
-        if (!requirement(original).isEmpty()
+        if (replayed.explained == null
+                && !requirement(original).isEmpty()
                 && !Rules.speaksForItself(Rules.named(original.rule()))) {
             histories.out().println();
             say(requirement(original));
@@ -214,74 +238,11 @@ final class WhyReplays {
         if (replayed.wasOtherRun) {
             histories.out().println();
             histories.out().println("The new run fails too. To explain that failure: " + repeat);
+        } else {
+            histories.out().println();
+            histories.out().println("To repeat: " + repeat);
         }
         return replayed.status;
-    }
-
-    /**
-     * Repeats a recorded run up to the violation, and tells how it came about.
-     *
-     * @return false if the run cannot be repeated
-     */
-    boolean printStory(RunFiles files) throws IOException, InterruptedException {
-        Path scenario = files.folder().resolve(ScenarioFile.NAME);
-        Showed original = Files.exists(scenario) ? ScenarioFile.showed(scenario) : Showed.NOTHING;
-        NodeChoice nodes = original.nodes();
-        if (original.digest() == null
-                || nodes == null
-                || !Session.canCheck(ScenarioFile.read(scenario).workload())) {
-            return false;
-        }
-        String refusal = consent.refusal(nodes, scenario);
-        if (!refusal.isEmpty()) {
-            histories.out().println();
-            say("To tell how it came about, the lab must repeat the run. " + refusal + ".");
-            return false;
-        }
-        // Loading a run records it again, so use a temporary folder.
-        Path folder = Files.createTempDirectory("raft-why");
-        try (Session there = new Session(folder, _ -> {})) {
-            var _ =
-                    run(
-                            there,
-                            ShellWords.split(
-                                            "load "
-                                                    + ShellWords.quoted(scenario.toString())
-                                                    + nodes.words())
-                                    .toArray(String[]::new));
-            Recorded replay =
-                    there.clusterOrNull() == null ? null : there.cluster().travel(Travel::original);
-            if (replay == null) {
-                return false;
-            }
-            String difference = original.difference(replay.result(), nodes);
-            if (!difference.isEmpty()) {
-                histories.out().println();
-                say("The lab cannot tell how it came about. " + difference);
-                return false;
-            }
-            if (run(there, "goto", "violation") != ExitStatus.VALID) {
-                return false;
-            }
-            List<Story.Line> story =
-                    there.cluster().travel(travel -> Story.ofViolation(travel, STORY_LINES));
-            histories.out().println();
-            histories.out().println("How it came about, newest first:");
-            StoryView.lines(story, histories.width()).forEach(histories.out()::println);
-            histories.out().println();
-            say("To explore this run, start './raft' and type:");
-            histories.out().println("  load " + ShortPath.argument(files.folder()));
-            return true;
-        } finally {
-            FileTools.deleteTree(folder);
-        }
-    }
-
-    private int run(Session there, String... words) {
-        CommandLine verbs = Verbs.commandLine(there, words[0]);
-        verbs.setOut(new PrintWriter(Writer.nullWriter()));
-        verbs.setErr(histories.err());
-        return verbs.execute(words);
     }
 
     private void say(String sentence) {

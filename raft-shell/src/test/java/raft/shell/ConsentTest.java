@@ -72,13 +72,13 @@ final class ConsentTest {
 
         Commands.Ended why = commands.run("why", run.toString());
         assertThat(why.status()).isEqualTo(1);
-        assertThat(why.out().replaceAll("\\s+", " ")).contains("twice", program, "add --trust");
+        assertThat(why.out().replaceAll("\\s+", " ")).contains("twice");
         assertThat(mark).doesNotExist();
 
         for (List<String> command :
                 List.of(
                         List.of("sim", "replay", scenario.toString(), "--trust"),
-                        List.of("why", run.toString(), "--trust"))) {
+                        List.of("why", scenario.toString(), "--trust"))) {
             var _ = run(command.toArray(String[]::new));
             assertThat(Files.deleteIfExists(mark)).as("%s", command).isTrue();
         }

@@ -138,7 +138,7 @@ final class MaelstromOptionsTest {
 
         assertThat(new Commands(folder).run("why").out())
                 .contains("--availability asks for 100 %")
-                .doesNotContain("How it came about");
+                .doesNotContain("First wrong step");
     }
 
     @Test

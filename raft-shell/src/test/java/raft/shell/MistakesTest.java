@@ -2,9 +2,15 @@ package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import raft.harness.report.Explained;
+import raft.harness.search.CampaignFolder;
+import raft.harness.why.Diagnosis;
+import raft.shell.view.DiagnosisView;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -14,46 +20,89 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Tests that the search finds one mistake of each cause, and names it. The benchmark has the
- * others.
+ * Tests that the search finds one mistake of each cause, and that the lab explains it truly, with
+ * the right rule and function. The benchmark has the others.
  */
 final class MistakesTest {
     @TempDir private Path folder;
 
     @ParameterizedTest
     @CsvSource({
-        "U01, leads term",
-        "U05, where n1 had committed",
-        "U08, Stale read",
-        "U12, Stale read",
-        "U13, append_entries had none",
-        "P12, No node leads",
-        "P13, nextIndex"
+        "U05, broken-rule, save",
+        "U08, invented-value, execute",
+        "P07, disagreement, append_entries",
+        "P13, stall, append_entries_res",
+        "P14, failed-write, receive"
     })
-    void searchFindsTheMistake(String id, String words) throws IOException {
-        String text = Files.readString(CommandRun.HOME.resolve("examples/raft.py"));
-        for (JsonNode edit :
+    void searchFindsTheMistakeAndWhyExplainsIt(String id, String kind, String function)
+            throws IOException {
+        findAndExplain(id, kind, function);
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest
+    @CsvSource({
+        "U01, broken-rule, request_vote_res",
+        "U12, lost-write, execute",
+        "U13, stall, replicate",
+        "U14, stall, request_vote",
+        "H03, stall, append_entries",
+        "H05, lost-write, receive",
+        "P09, stale-read, receive",
+        "P10, stale-read, receive",
+        "P12, stall, wake",
+        "P15, broken-rule, recover",
+        "P18, crash, append_entries_res"
+    })
+    void theSameForMoreMistakes(String id, String kind, String function) throws IOException {
+        findAndExplain(id, kind, function);
+    }
+
+    private void findAndExplain(String id, String kind, String function) throws IOException {
+        JsonNode mistake =
                 JsonMapper.shared()
                         .readTree(
                                 CommandRun.HOME.resolve(
-                                        "raft-shell/bench/mistakes/" + id + ".json"))
-                        .path("edits")) {
+                                        "raft-shell/bench/mistakes/" + id + ".json"));
+        String text = Files.readString(CommandRun.HOME.resolve("examples/raft.py"));
+        for (JsonNode edit : mistake.path("edits")) {
             text = text.replace(edit.path("find").asString(), edit.path("replace").asString());
         }
+        Path program = Files.writeString(folder.resolve("raft.py"), text);
+        String bin = "python3 " + program;
+        Path root = folder.resolve("runs");
+        Commands commands = new Commands(root);
         Commands.Ended search =
-                new Commands(folder.resolve("runs"))
-                        .run(
-                                "sim",
-                                "run",
-                                "--bin",
-                                "python3 " + Files.writeString(folder.resolve("raft.py"), text),
-                                "--count",
-                                "200",
-                                "--jobs",
-                                "1",
-                                "--fail-fast",
-                                "--no-shrink");
+                commands.run(
+                        "sim",
+                        "run",
+                        "--bin",
+                        bin,
+                        "--count",
+                        "200",
+                        "--jobs",
+                        "1",
+                        "--fail-fast",
+                        "--no-shrink");
         assertThat(search.status()).as("%s", search).isOne();
-        assertThat(search.out()).contains(words);
+
+        JsonNode told =
+                JsonMapper.shared()
+                        .readTree(commands.run("why", "--output", "json").out())
+                        .path("diagnosis");
+        assertThat(told.path("kind").asString()).isEqualTo(kind);
+        assertThat(mistake.path("rules")).contains(told.at("/step/rule"));
+        assertThat(told.at("/pointers/0/function").asString()).isEqualTo(function);
+
+        Files.writeString(program, NodeJournals.addTo(text));
+        CampaignFolder.Found found = CampaignFolder.newestFailure(root);
+        Path scenario = found.folder().resolve("whole-" + found.failure().seed() + ".json");
+        Commands.Ended test = commands.run("test", "--bin", bin, "--replay", scenario.toString());
+        Diagnosis diagnosis = Explained.of(root.resolve("latest")).diagnosis();
+        new NodeJournals(root.resolve("latest"), true).check(diagnosis);
+        assertThat(new DiagnosisView(diagnosis, 80).firstScreen())
+                .hasSizeLessThanOrEqualTo(DiagnosisView.SCREEN_LINES)
+                .allMatch(line -> line.length() <= 80);
+        assertThat(test.out()).containsIgnoringWhitespaces(diagnosis.step().title());
     }
 }

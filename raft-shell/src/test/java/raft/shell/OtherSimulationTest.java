@@ -36,7 +36,7 @@ final class OtherSimulationTest {
         replace(search.resolve("campaign.json"), "./careless.py", bin);
 
         assertThat(run("why --trust " + search)).as("%s", out).isOne();
-        assertThat(out.toString()).contains("seed-1.json --bin", "voted for", "How it came about");
+        assertThat(out.toString()).contains("seed-1.json --bin", "voted for", "First wrong step");
 
         shell(files.resolve("store"), "load 1 --time-limit 5s --bin '" + bin + "'");
         assertThat(out.toString())

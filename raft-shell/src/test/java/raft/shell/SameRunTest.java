@@ -37,7 +37,7 @@ final class SameRunTest {
     private static final Path QUORUM =
             CommandRun.HOME.resolveSibling("shared/findings/virtual/quorum.js");
     private static final String OTHER_RUN = "This replay is not the original run";
-    private static final String STORY = "How it came about, newest first:";
+    private static final String STORY = "First wrong step: ";
 
     @TempDir private Path root;
 
@@ -134,7 +134,7 @@ final class SameRunTest {
     }
 
     @Test
-    void whyTellsNoStoryOfATestAfterTheProgramHasChanged() throws IOException {
+    void whyExplainsARecordedTestAfterTheProgramHasChanged() throws IOException {
         String bin = votingTwice("300").toString();
         Commands commands = new Commands(root);
         assertThat(commands.run("test", "--bin", bin, "--seed", "1", "--time-limit", "3s").status())
@@ -145,7 +145,7 @@ final class SameRunTest {
 
         Commands.Ended why = commands.run("why");
         assertThat(why.status()).isOne();
-        assertThat(why.out()).containsIgnoringWhitespaces(OTHER_RUN).doesNotContain(STORY);
+        assertThat(why.out()).contains(STORY).doesNotContain(OTHER_RUN);
     }
 
     /** Writes a Raft whose followers vote again in the term of their leader. */

@@ -36,7 +36,7 @@ final class SimRunTest {
         assertThat(why.status()).as(why.err()).isEqualTo(1);
         assertThat(why.out())
                 .startsWith("The newest violation is from 'sim run', seed ")
-                .contains("VIOLATION after ", "How it came about, newest first:");
+                .contains("VIOLATION after ", "First wrong step");
         assertThat(why.out().lines().count()).isLessThan(60);
     }
 

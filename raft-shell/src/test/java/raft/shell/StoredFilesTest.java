@@ -150,7 +150,7 @@ final class StoredFilesTest {
                         "n3 commits index 2 of term 1",
                         "another version of the simulation",
                         "To explain that failure: ./raft sim replay 1")
-                .doesNotContain("How it came about");
+                .doesNotContain("First wrong step");
     }
 
     @Test

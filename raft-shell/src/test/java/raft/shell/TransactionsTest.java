@@ -297,13 +297,13 @@ final class TransactionsTest {
 
         assertThat(run(1, test).out())
                 .contains(
-                        "Why the history is not strictly serializable:",
+                        "VIOLATION: the history is not strictly serializable",
                         "Stale read (G-single-realtime)");
 
         Path saved = folder.resolve("saved");
         assertThat(run(1, "why latest --save " + saved).out())
                 .containsPattern("T\\d+ before T\\d+: T\\d+ read key")
-                .contains("What the cluster was doing:", "How it came about");
+                .contains("What the cluster was doing:");
         assertThat(check(1, saved + ".jsonl")).contains("Stale read (G-single-realtime)");
         assertThat(folder.resolve("latest/report.html"))
                 .content()

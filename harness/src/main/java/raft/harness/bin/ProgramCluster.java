@@ -357,11 +357,6 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
     }
 
     @Override
-    public String standstill(Set<String> away) {
-        return observer.standstill(away);
-    }
-
-    @Override
     public Set<Hard> reached() {
         return observer.reached();
     }

@@ -92,7 +92,7 @@ final class ProgramNetwork {
             cluster.broken(
                     from.name(), "sent a message to " + message.to() + ", which does not exist");
         }
-        observer.sent(from, to, message, ledBefore, cluster.nowNanos());
+        observer.sent(from, to, message, ledBefore);
     }
 
     /** Hands a message to its node, unless the node is down. */
@@ -169,7 +169,7 @@ final class ProgramNetwork {
         lost = lost || !holds.passes(link, delivery(to, message), now);
         observer.travels(from, to, !lost && to.isResponsive(), now);
         if (lost) {
-            messages.sent(now, message.line());
+            record(message);
             return;
         }
         long delay = passage.lateNanos() + delay(Keyed.part(draw, 4));
@@ -187,14 +187,18 @@ final class ProgramNetwork {
                     passage.lateNanos()
                             + delay(Keyed.part(draw, 3))
                             + Keyed.between(Keyed.part(draw, 5), 0, late);
-            messages.sent(now, message.line(), now + delay, now + second);
+            record(message, now + delay, now + second);
             observer.reach(Hard.DUPLICATE);
             cluster.later(delay, delivery(to, message));
             cluster.later(second, delivery(to, message));
         } else {
-            messages.sent(now, message.line(), now + delay);
+            record(message, now + delay);
             cluster.later(delay, delivery(to, message));
         }
+    }
+
+    private void record(Message message, long... arrivals) {
+        messages.sent(cluster.nowNanos(), message.line(), observer.gist(message), arrivals);
     }
 
     private Event.Delivery delivery(ProgramNode to, Message message) {
@@ -267,7 +271,7 @@ final class ProgramNetwork {
                             Keyed.below(Keyed.part(draw, 1), 3) == 0
                                     ? AT_ONCE_NANOS
                                     : LATE_COPY_NANOS);
-            messages.sent(cluster.nowNanos(), held.message().line(), cluster.nowNanos() + delay);
+            record(held.message(), cluster.nowNanos() + delay);
             cluster.later(delay, held);
         }
         LinkFaults.Effect effect = links.heal(fault);

@@ -1,5 +1,6 @@
 package raft.harness.bin;
 
+import raft.harness.cluster.Transition;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
@@ -18,6 +19,7 @@ import raft.harness.program.NodeProcess;
 import raft.harness.program.ProcessGuard;
 import raft.harness.program.Program;
 import raft.harness.program.ProgramFiles;
+import raft.harness.run.TransitionFile;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.SimRun;
 
@@ -159,18 +161,10 @@ public final class ProgramRuns {
                 options -> {
                     Path folder = temporaryFolder();
                     try {
-                        ProgramSettings settings =
-                                new ProgramSettings(
-                                        program,
-                                        abilities,
-                                        Scenario.members(options),
-                                        options.seed(),
-                                        false,
-                                        options.network(),
-                                        folder,
-                                        Chapter.of(options));
                         return new StepCluster(
-                                settings, node -> steps.apply(node, folder), _ -> {}) {
+                                settings(options, folder),
+                                node -> steps.apply(node, folder),
+                                _ -> {}) {
                             @Override
                             public void close() {
                                 super.close();
@@ -181,7 +175,40 @@ public final class ProgramRuns {
                         throw new UncheckedIOException(
                                 "the temporary folder of a run cannot be written", e);
                     }
-                });
+                },
+                this::recording);
+    }
+
+    private ProgramSettings settings(SimOptions options, Path folder) {
+        return new ProgramSettings(
+                program,
+                abilities,
+                Scenario.members(options),
+                options.seed(),
+                false,
+                options.network(),
+                folder,
+                Chapter.of(options));
+    }
+
+    /** Starts new processes, because those of the pool print into other folders. */
+    private StepCluster recording(SimOptions options, Path folder) throws IOException {
+        return new StepCluster(
+                settings(options, folder),
+                node -> new LiveSteps(program, node.name(), folder, abilities.disk(), false),
+                _ -> {}) {
+            @Override
+            public void close() {
+                super.close();
+                try (TransitionFile file = new TransitionFile(folder)) {
+                    for (Transition change : observer.transitions(Map.of())) {
+                        file.write(change);
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        };
     }
 
     private static void delete(Path folder) {

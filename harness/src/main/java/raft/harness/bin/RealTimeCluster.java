@@ -6,6 +6,7 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Tempo;
 import raft.harness.faults.Cue;
 import raft.harness.faults.Needs;
+import raft.harness.files.OutputTimes;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Rules;
 import raft.harness.os.Signal;
@@ -316,6 +317,10 @@ public final class RealTimeCluster extends ProgramCluster {
         NodeProcess process;
         try {
             process = new NodeProcess(machines.program(node), node.name(), settings.folder());
+            OutputTimes.follow(
+                    NodeProcess.log(settings.folder(), node.name()),
+                    tempo::utcNanos,
+                    process::isAlive);
         } catch (IOException e) {
             broken(node.name(), "could not be started: " + e.getMessage());
             return;

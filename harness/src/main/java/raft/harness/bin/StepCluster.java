@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.LogWindow;
 import raft.harness.coverage.Coverage;
+import raft.harness.files.OutputTimes;
 import raft.harness.judge.Hard;
 import raft.harness.messages.NodeState;
 import raft.harness.messages.StepRules;
@@ -12,11 +13,13 @@ import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.program.Init;
 import raft.harness.program.Message;
+import raft.harness.program.NodeProcess;
 import raft.harness.sim.Steppable;
 
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -53,6 +56,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         final StepNode steps;
         final ArrayDeque<Event.What> held = new ArrayDeque<>();
         final StringBuilder stderr = new StringBuilder();
+        final OutputTimes outputTimes;
         boolean running;
 
         /** Number of the newest timer. Wake-ups of older timers are ignored. */
@@ -64,8 +68,9 @@ public class StepCluster extends ProgramCluster implements Steppable {
         /** When the program wants to be woken, on its own clock. */
         long wakeMillis = Long.MAX_VALUE;
 
-        Seat(StepNode steps) {
+        Seat(StepNode steps, OutputTimes outputTimes) {
             this.steps = steps;
+            this.outputTimes = outputTimes;
         }
     }
 
@@ -82,7 +87,10 @@ public class StepCluster extends ProgramCluster implements Steppable {
         super(settings, remarks);
         this.digest = Keyed.mix(settings.seed());
         this.stepRules = new StepRules(nodes, rules, settings.chapter());
-        nodes.forEach(node -> seats.add(new Seat(steps.apply(node))));
+        for (ProgramNode node : nodes) {
+            Path log = NodeProcess.log(settings.folder(), node.name());
+            seats.add(new Seat(steps.apply(node), new OutputTimes(log)));
+        }
         for (ProgramNode node : nodes) {
             if (brokenRules().isEmpty()) {
                 start(node);
@@ -175,6 +183,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
 
     private void take(ProgramNode node, StepNode.Answer answer) {
         seat(node).stderr.append(answer.stderr());
+        var _ = seat(node).outputTimes.look(nowNanos);
         for (Message message : answer.messages()) {
             digest = Keyed.mix(digest ^ message.line().hashCode());
             if (Init.isAnswer(message)) {
@@ -306,7 +315,10 @@ public class StepCluster extends ProgramCluster implements Steppable {
     @Override
     public void close() {
         trace = null;
-        seats.forEach(seat -> seat.steps.close());
+        for (Seat seat : seats) {
+            seat.steps.close();
+            seat.outputTimes.close();
+        }
         super.close();
     }
 

@@ -188,15 +188,6 @@ public interface Cluster extends AutoCloseable {
         return List.of();
     }
 
-    /**
-     * Returns what is known about the end of a stuck cluster's progress, or "".
-     *
-     * @param away the nodes that a fault keeps away
-     */
-    default String standstill(Set<String> away) {
-        return "";
-    }
-
     /** Ends the cluster and removes everything that belongs to it. */
     @Override
     void close();

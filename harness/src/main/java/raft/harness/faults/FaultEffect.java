@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param action the {@link FaultAction} in words
  * @param links the links that the fault affects
- * @param nodes the nodes that the fault kills, stops or pauses
+ * @param nodes the nodes that the fault ends or pauses
  */
 public record FaultEffect(String action, Sort sort, List<Link> links, List<String> nodes) {
     /** The effects that explain why a node hears nothing. All other effects are OTHER. */
@@ -16,6 +16,9 @@ public record FaultEffect(String action, Sort sort, List<Link> links, List<Strin
         KILL,
         STOP,
         PAUSE,
+        POWER_LOSS,
+        /** The nodes are restarted one after the other. */
+        RESTART,
         OTHER
     }
 
@@ -29,6 +32,8 @@ public record FaultEffect(String action, Sort sort, List<Link> links, List<Strin
             case FaultAction.Kill kill -> onNodes(words, Sort.KILL, kill.nodes());
             case FaultAction.Stop stop -> onNodes(words, Sort.STOP, stop.nodes());
             case FaultAction.Pause pause -> onNodes(words, Sort.PAUSE, pause.nodes());
+            case FaultAction.LostWrites loss -> onNodes(words, Sort.POWER_LOSS, loss.nodes());
+            case FaultAction.RollingRestart roll -> onNodes(words, Sort.RESTART, roll.nodes());
             default -> onNodes(words, Sort.OTHER, List.of());
         };
     }
@@ -61,7 +66,7 @@ public record FaultEffect(String action, Sort sort, List<Link> links, List<Strin
             case KILL -> "killed";
             case STOP -> "stopped";
             case PAUSE -> "paused";
-            case CUT, OTHER -> "";
+            case CUT, POWER_LOSS, RESTART, OTHER -> "";
         };
     }
 }

@@ -13,9 +13,20 @@ import java.util.regex.Pattern;
  */
 public final class RecordedAction {
     private static final Pattern LINK = Pattern.compile("([^\\s,\\[]+)->([^\\s,\\]]+)");
-    private static final Pattern HOLD = Pattern.compile("(kill|stop|pause) \\[([^\\]>]*)\\]");
+    private static final Pattern HOLD =
+            Pattern.compile("(kill|stop|pause|power loss on|restart) \\[([^\\]>]*)\\].*");
     private static final Map<String, Sort> HOLDS =
-            Map.of("kill", Sort.KILL, "stop", Sort.STOP, "pause", Sort.PAUSE);
+            Map.of(
+                    "kill",
+                    Sort.KILL,
+                    "stop",
+                    Sort.STOP,
+                    "pause",
+                    Sort.PAUSE,
+                    "power loss on",
+                    Sort.POWER_LOSS,
+                    "restart",
+                    Sort.RESTART);
 
     private RecordedAction() {}
 

@@ -28,6 +28,7 @@ public enum FileFormat {
     COVERAGE(1),
     STATUS_LINES(1),
     CLOCK_LINES(1),
+    OUTPUT_LINES(1),
     TRANSITION_LINES(1),
     MESSAGE_LINES(1),
     ANSWER_LINES(1),

@@ -18,6 +18,7 @@ import java.util.List;
  * @param checked the checker's own verdict, if the checker is the judge
  * @param finding the words without their heading, which names the rule and perhaps the time
  * @param node the node that broke the rule; "" if the judge does not say
+ * @param proof the messages that show it, by their {@link raft.harness.cluster.Gist#number}
  */
 public record Judgment(
         Outcome outcome,
@@ -26,7 +27,8 @@ public record Judgment(
         long millis,
         @Nullable Verdict checked,
         String finding,
-        String node) {
+        String node,
+        List<Long> proof) {
     public static final Judgment VALID = new Judgment(Outcome.VALID, Rules.NONE, "");
 
     public Judgment(Outcome outcome, Rule rule, String words) {
@@ -34,7 +36,7 @@ public record Judgment(
     }
 
     private Judgment(Outcome outcome, Rule rule, String words, @Nullable Verdict checked) {
-        this(outcome, rule, words, -1, checked, words, "");
+        this(outcome, rule, words, -1, checked, words, "", List.of());
     }
 
     public static Judgment violation(Rule rule, String words) {
@@ -43,12 +45,17 @@ public record Judgment(
 
     /** Returns a copy of this judgment with {@link #millis} set. */
     public Judgment at(long newMillis) {
-        return new Judgment(outcome, rule, words, newMillis, checked, finding, node);
+        return new Judgment(outcome, rule, words, newMillis, checked, finding, node, proof);
     }
 
     /** Returns a copy of this judgment with {@link #node} set. */
     public Judgment by(String culprit) {
-        return new Judgment(outcome, rule, words, millis, checked, finding, culprit);
+        return new Judgment(outcome, rule, words, millis, checked, finding, culprit, proof);
+    }
+
+    /** Returns a copy of this judgment with {@link #proof} set. */
+    public Judgment shownBy(List<Long> messages) {
+        return new Judgment(outcome, rule, words, millis, checked, finding, node, messages);
     }
 
     /** Returns a copy of this judgment whose words begin with the name of the rule. */
@@ -58,13 +65,14 @@ public record Judgment(
 
     /** Returns a copy of this judgment whose words begin with a heading and a colon. */
     public Judgment headed(String heading) {
-        return new Judgment(outcome, rule, heading + ": " + words, millis, checked, finding, node);
+        return new Judgment(
+                outcome, rule, heading + ": " + words, millis, checked, finding, node, proof);
     }
 
     /** Returns this judgment, but with a violation turned into an error of the lab. */
     Judgment excused() {
         return isViolation()
-                ? new Judgment(Outcome.ERROR, rule, words, millis, checked, finding, node)
+                ? new Judgment(Outcome.ERROR, rule, words, millis, checked, finding, node, proof)
                 : this;
     }
 

@@ -53,6 +53,11 @@ public final class Rules {
                             + " section 5.3).");
     public static final Rule REFUSED_MEANS_NEVER =
             safety("refused means never", "A write that a node refused must never take effect.");
+    public static final Rule ONCE =
+            safety(
+                    "each request once (§8)",
+                    "A request that is repeated must take effect only once (Raft paper, section"
+                            + " 8).");
     public static final Rule READS =
             safety(
                     "reads are linearizable (thesis §6.4)",

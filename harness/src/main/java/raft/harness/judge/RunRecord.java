@@ -162,9 +162,6 @@ public final class RunRecord {
     /** The minority that was cut off while the cluster was stuck; empty if there was no fault. */
     public List<String> stuckWithout = List.of();
 
-    /** Where the progress of a stuck cluster ended, or "". */
-    public String standstill = "";
-
     private final Map<String, EnumMap<Type, Long>> counts = new TreeMap<>();
 
     /**
@@ -585,8 +582,7 @@ public final class RunRecord {
                                                 + (stuckWithout.size() == 1 ? " was" : " were")
                                                 + " cut off")
                                 + ", it "
-                                + progress()
-                                + (standstill.isEmpty() ? "" : ". " + standstill))
+                                + progress())
                 .named();
     }
 

@@ -77,7 +77,7 @@ public final class Traces {
     }
 
     /** Passes on each exception of a log, and each of its lines with its offset. */
-    static void scan(Path log, Consumer<Trace> found, ObjLongConsumer<String> lines)
+    public static void scan(Path log, Consumer<Trace> found, ObjLongConsumer<String> lines)
             throws IOException {
         var traces = new Traces(found);
         eachLine(

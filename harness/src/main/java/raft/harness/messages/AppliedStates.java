@@ -113,6 +113,7 @@ final class AppliedStates {
             hasDiffered = true;
             rules.broken(
                     Rules.SAME_STATE,
+                    node.name,
                     difference(report, other)
                             + cause(report, other, last == null ? 0 : last.index));
         }

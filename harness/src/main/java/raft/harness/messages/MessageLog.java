@@ -1,6 +1,11 @@
 package raft.harness.messages;
 
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Gist;
 import raft.harness.files.FileFormat;
+
+import tools.jackson.databind.json.JsonMapper;
 
 import java.io.BufferedWriter;
 import java.io.Closeable;
@@ -27,6 +32,11 @@ public final class MessageLog implements Closeable {
      * @param arrivals arrival time of each copy in nanoseconds; none if the message is lost
      */
     public void sent(long nowNanos, String message, long... arrivals) {
+        sent(nowNanos, message, null, arrivals);
+    }
+
+    /** Records a message together with its meaning, if that is known. */
+    public void sent(long nowNanos, String message, @Nullable Gist gist, long... arrivals) {
         StringBuilder line = new StringBuilder(message.length() + 60);
         line.append("{\"sent\":");
         millis(line, nowNanos);
@@ -35,7 +45,11 @@ public final class MessageLog implements Closeable {
             line.append(i == 0 ? "" : ",");
             millis(line, arrivals[i]);
         }
-        line.append("],\"message\":").append(message).append("}\n");
+        line.append("],\"message\":").append(message);
+        if (gist != null) {
+            line.append(",\"raft\":").append(JsonMapper.shared().writeValueAsString(gist));
+        }
+        line.append("}\n");
         try {
             out.write(
                     begun

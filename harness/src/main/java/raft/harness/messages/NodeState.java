@@ -35,6 +35,7 @@ public final class NodeState {
     private final Deque<Transition> transitions = new ArrayDeque<>();
     private String role = "";
     private long term;
+    private long roleTerm;
     private @Nullable String vote;
 
     /** The leader that this node knows, possibly itself; null if unknown or not reported. */
@@ -358,7 +359,9 @@ public final class NodeState {
     }
 
     private void role(String now, long millis) {
-        if (!now.equals(role)) {
+        // Each election begins with a change of role, also if the last one was lost.
+        if (!now.equals(role) || (now.equals("candidate") && term != roleTerm)) {
+            roleTerm = term;
             add(Transition.ofRole(node, ++transitionCount, millis, term, role, now, ""));
             role = now;
             if (now.equals("leader") && reports && knowsLog) {

@@ -5,6 +5,7 @@ import com.google.common.collect.MapMaker;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.Gist;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
@@ -39,7 +40,7 @@ public final class Observer {
     private final HardSituations hard = new HardSituations();
     private final HardRequests hardRequests;
     private final AppliedStates appliedStates;
-    private final Standstill standstill = new Standstill();
+
     private long writtenCount;
     private long writtenBeforeBare;
 
@@ -99,12 +100,8 @@ public final class Observer {
      * @param ledBefore the sender's {@link ObservedNode#termAsLeader} before this message
      */
     public void sent(
-            ObservedNode from,
-            @Nullable ObservedNode to,
-            Message message,
-            long ledBefore,
-            long nowNanos) {
-        standstill.sent(from, to, message, nowNanos);
+            ObservedNode from, @Nullable ObservedNode to, Message message, long ledBefore) {
+
         if (to != null) {
             hardRequests.sent(from, message);
         } else if (message.to().equals(Message.LAB)) {
@@ -143,6 +140,12 @@ public final class Observer {
                 appliedStates.offered(said.to);
             }
         }
+    }
+
+    /** Returns what a message between nodes means. Call it after {@link #check}. */
+    public @Nullable Gist gist(Message message) {
+        Said said = underway.get(message);
+        return said == null ? null : said.gist;
     }
 
     /** See {@link Said#heard}. Call it after {@link #check}. */
@@ -250,15 +253,6 @@ public final class Observer {
             found.addAll(node.state.transitionsAfter(last == null ? 0 : last.number()));
         }
         return found;
-    }
-
-    /**
-     * Says where the progress of a stuck cluster ended; "" if nothing is known.
-     *
-     * @param away the nodes that a fault keeps away
-     */
-    public String standstill(Set<String> away) {
-        return standstill.words(nodes.stream().filter(node -> !away.contains(node.name)).toList());
     }
 
     public Set<Hard> reached() {

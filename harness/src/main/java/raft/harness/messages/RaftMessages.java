@@ -50,6 +50,7 @@ public final class RaftMessages {
     private final CommitRules commits = new CommitRules(reading, reigns, calibration);
     private final Constellations constellations = new Constellations();
     private final Repairs repairs = new Repairs();
+    private final Gists gists = new Gists(reading, calibration);
     private final Understanding understanding;
     private final Map<ObservedNode, Receiver> receivers = new HashMap<>();
 
@@ -149,6 +150,7 @@ public final class RaftMessages {
             default -> {}
         }
         noteCue(said);
+        said.gist = gists.of(said);
         if (said.request == null && said.kind.answer() != Kind.OTHER) {
             at(said.to).from(said.from).sent(said);
         }
@@ -315,6 +317,7 @@ public final class RaftMessages {
 
             boolean wasAlone = !follower.isBusy && request.equals(follower.newestAppend);
             request.isAnswered = true;
+            answer.paired = request;
             Reign reign = reigns.of(request.from, request.term);
             if (reign == null || answer.yes == null) {
                 continue;

@@ -91,7 +91,14 @@ final class Reading {
             return;
         }
         long millis = proof.stream().mapToLong(said -> said.millis).max().orElse(-1);
-        Judgment judgment = Judgment.violation(rule, words + Quotes.of(proof));
+        Judgment judgment =
+                Judgment.violation(rule, words + Quotes.of(proof))
+                        .shownBy(
+                                proof.stream()
+                                        .map(said -> said.seenAt)
+                                        .distinct()
+                                        .sorted()
+                                        .toList());
         findings.add(new Finding(judgment.at(millis).by(culprit.name).named(), needed));
     }
 

@@ -3,6 +3,7 @@ package raft.harness.messages;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
+import raft.harness.cluster.Gist;
 import raft.harness.faults.Cue;
 import raft.harness.program.Message;
 
@@ -11,6 +12,7 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.RawValue;
 
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +40,9 @@ public final class Said {
 
     /** The request that it answers, if that is certain. */
     @Nullable Said request;
+
+    /** An append that it answers, if the count of answers or its index shows that. */
+    @Nullable Said paired;
 
     boolean isAnswer;
 
@@ -99,6 +104,11 @@ public final class Said {
 
     /** Whether it has a field of data, in which entries may hide. */
     boolean hasData;
+
+    /** The program's word for each field of Raft that it has. */
+    final Map<Name, String> spellings = new EnumMap<>(Name.class);
+
+    @Nullable Gist gist;
 
     /** What a fault may have waited for in it. */
     final Set<Cue> cues = EnumSet.noneOf(Cue.class);
@@ -178,6 +188,11 @@ public final class Said {
             json.putRawValue("body", new RawValue(whole));
         }
         return json.toString();
+    }
+
+    /** Returns what it means; null until the rules have seen it. */
+    public @Nullable Gist gist() {
+        return gist;
     }
 
     boolean mayBeDeposed() {

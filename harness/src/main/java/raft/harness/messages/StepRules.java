@@ -113,6 +113,7 @@ public final class StepRules {
             if (writtenCount > committed) {
                 rules.broken(
                         Rules.ANSWERS_AFTER_COMMIT,
+                        node.name,
                         node
                                 + " answered a write before it was committed (answered writes: "
                                 + writtenCount
@@ -146,6 +147,7 @@ public final class StepRules {
         if (term > node.state.term()) {
             rules.broken(
                     Rules.TERMS,
+                    node.name,
                     node
                             + " stays in term "
                             + node.state.term()
@@ -177,6 +179,7 @@ public final class StepRules {
         if (term < state.lastTerm() || (term == state.lastTerm() && index < state.lastIndex())) {
             rules.broken(
                     Rules.UP_TO_DATE,
+                    node.name,
                     RaftRules.wrongVote(
                             node.name,
                             received.from(),
@@ -197,6 +200,7 @@ public final class StepRules {
             if (node.name.equals(state.vote()) && votes <= nodes.size() / 2) {
                 rules.broken(
                         Rules.ELECTION,
+                        node.name,
                         node
                                 + " leads term "
                                 + state.term()
@@ -214,6 +218,7 @@ public final class StepRules {
                 && silentMillis < LEADER_IS_ALIVE_MILLIS) {
             rules.broken(
                     Rules.ELECTION_TIMER,
+                    node.name,
                     node
                             + " started an election "
                             + silentMillis
@@ -243,6 +248,7 @@ public final class StepRules {
                 && !voted) {
             rules.broken(
                     Rules.ELECTION_TIMER,
+                    node.name,
                     node
                             + " restarted its timer after "
                             + received.type()
@@ -260,6 +266,7 @@ public final class StepRules {
         if (state.knowsLog() && index > state.lastIndex()) {
             rules.broken(
                     Rules.COMMIT_INDEX,
+                    node.name,
                     node
                             + " has committed up to index "
                             + index
@@ -285,6 +292,7 @@ public final class StepRules {
                 && node.state.commit() > Math.max(before.commit, last)) {
             rules.broken(
                     Rules.COMMIT_INDEX,
+                    node.name,
                     node
                             + " committed up to index "
                             + node.state.commit()
@@ -298,6 +306,7 @@ public final class StepRules {
         if (toldSo && term < node.state.term()) {
             rules.broken(
                     Rules.COMMIT_RULE,
+                    node.name,
                     node
                             + " leads term "
                             + node.state.term()
@@ -311,6 +320,7 @@ public final class StepRules {
         if (nodes.size() - missing <= nodes.size() / 2) {
             rules.broken(
                     Rules.COMMITTED_ON_MAJORITY,
+                    node.name,
                     node
                             + " committed index "
                             + index
@@ -335,6 +345,7 @@ public final class StepRules {
                 && nowMillis - leadsSinceMillis[node.number] >= OWN_ENTRY_MILLIS) {
             rules.broken(
                     Rules.ENTRY_IN_EACH_TERM,
+                    node.name,
                     node
                             + " has led term "
                             + state.term()
@@ -419,6 +430,7 @@ public final class StepRules {
             if (missing > 0) {
                 rules.broken(
                         Rules.LIVENESS_OF_REPLICATION,
+                        node.name,
                         node
                                 + " still lacks "
                                 + missing

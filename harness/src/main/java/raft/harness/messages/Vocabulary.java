@@ -75,7 +75,10 @@ final class Vocabulary {
             JsonNode value = field.value();
             boolean isExplained = false;
             for (Name name : meaning.names) {
-                isExplained |= take(name, value, found);
+                if (take(name, value, found)) {
+                    isExplained = true;
+                    said.spellings.putIfAbsent(name, spelling(name, field));
+                }
             }
             said.mentionsSnapshot |= meaning.isSnapshot && isSet(value);
             said.hasData |= meaning.role == Role.DATA && !value.isObject() && isSet(value);
@@ -137,6 +140,17 @@ final class Vocabulary {
                         && said.match == Said.NONE
                         && (said.label + said.type).isEmpty()
                         && !votesHaveOwnField;
+    }
+
+    /** Returns the word under which a program's source knows a field. */
+    private String spelling(Name name, Field field) {
+        Names.Source source = names.source(name);
+        if (source != null && source.value() != null) {
+            return source.value();
+        }
+        boolean isPosition = Fields.lastPart(field.path()).chars().allMatch(Character::isDigit);
+        Field parent = field.parent();
+        return Fields.lastPart(isPosition && parent != null ? parent.path() : field.path());
     }
 
     /** A program may send its answers as requests, and confirm each message with a mere "ok". */

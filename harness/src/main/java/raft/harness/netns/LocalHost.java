@@ -98,7 +98,8 @@ final class LocalHost implements NodeHost {
                                         LocalDisk.TOOLS + "/launcher", control, needs, tempo)
                                 : List.of(),
                         layout,
-                        log);
+                        log,
+                        tempo);
     }
 
     @Override

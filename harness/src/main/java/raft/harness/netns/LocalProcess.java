@@ -2,6 +2,8 @@ package raft.harness.netns;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Tempo;
+import raft.harness.files.OutputTimes;
 import raft.harness.host.Limits;
 import raft.harness.host.NodeControl;
 import raft.harness.os.OperatingSystem;
@@ -48,6 +50,7 @@ exit $status\
     private final LocalNode node;
     private final List<String> command = new ArrayList<>();
     private final Path log;
+    private final Tempo tempo;
     private final NodeUser user;
 
     // Guarded by this.
@@ -60,9 +63,16 @@ exit $status\
      * @param entry the command that enters the node's namespaces
      * @param launcher the words to put before the node's command
      */
-    LocalProcess(LocalNode node, List<String> entry, List<String> launcher, Layout layout, Path log)
+    LocalProcess(
+            LocalNode node,
+            List<String> entry,
+            List<String> launcher,
+            Layout layout,
+            Path log,
+            Tempo tempo)
             throws IOException {
         this.node = node;
+        this.tempo = tempo;
         this.log = log;
         this.user = layout.user();
         Files.createDirectories(log.getParent());
@@ -97,6 +107,7 @@ exit $status\
         builder.environment().putAll(node.environment());
         try {
             process = builder.start();
+            OutputTimes.follow(log, tempo::utcNanos, process::isAlive);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -9,6 +9,7 @@ import raft.checker.history.HistoryIndex;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.checker.txn.Anomaly;
+import raft.harness.why.Failure;
 
 import tools.jackson.databind.JsonNode;
 
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * @param toNanos the time of the wrong answer, or else of the event that proves the violation, in
  *     nanoseconds since the start of the run
  * @param node the node that gave the wrong answer, or "" if it is unknown
+ * @param wrongAnswer its completion, if that is known
  * @param anomaly what transactions did wrong; null for other operations
  * @param answers what the store itself answered, as far as the run has recorded that
  */
@@ -40,6 +42,7 @@ public record Counterexample(
         List<HistoryEvent> events,
         long toNanos,
         String node,
+        @Nullable HistoryEvent wrongAnswer,
         Results.@Nullable AnomalyResult anomaly,
         List<RawAnswers.Answer> answers) {
     /** A workload may write the same value many times. */
@@ -103,6 +106,25 @@ public record Counterexample(
                 List.of());
     }
 
+    /** Returns the example of another wrong answer of the same history. */
+    Counterexample instead(Failure failure, List<HistoryEvent> proof, HistoryIndex history) {
+        BitSet numbers = new BitSet();
+        proof.forEach(event -> add(numbers, history, event.index()));
+        HistoryEvent wrong =
+                proof.stream()
+                        .filter(event -> event.timeNanos() == failure.toNanos())
+                        .reduce((_, last) -> last)
+                        .orElse(null);
+        List<RawAnswers.Answer> kept =
+                answers.stream()
+                        .filter(
+                                answer ->
+                                        proof.stream()
+                                                .anyMatch(event -> event.index() == answer.index()))
+                        .toList();
+        return of(failure.finding(), numbers, history, wrong, null, kept);
+    }
+
     /** In an excerpt or another tool's history, an event's index differs from its position. */
     private static void add(BitSet numbers, HistoryIndex history, long index) {
         int position = history.positionOf(index);
@@ -126,6 +148,7 @@ public record Counterexample(
                         .toList(),
                 wrongAnswer == null ? provenNanos : wrongAnswer.timeNanos(),
                 wrongAnswer == null || wrongAnswer.node() == null ? "" : wrongAnswer.node(),
+                wrongAnswer,
                 anomaly,
                 answers);
     }

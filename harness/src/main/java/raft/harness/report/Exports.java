@@ -4,6 +4,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
+import raft.harness.why.FaultSpan;
 
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.StreamWriteFeature;

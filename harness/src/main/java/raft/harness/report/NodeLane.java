@@ -2,6 +2,9 @@ package raft.harness.report;
 
 import raft.harness.files.FileFormat;
 import raft.harness.files.NewerFormatException;
+import raft.harness.why.Change;
+import raft.harness.why.Facts.Thrown;
+import raft.harness.why.Role;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -13,17 +16,14 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param roles the node's roles; each one lasts until the next
  * @param changes what the node reported about its votes and its Raft log
  * @param logs lines of node.log whose time is known
+ * @param startNanos when the node said that its process had started
  * @param clock how far the node's clock was off
  */
 record NodeLane(
@@ -40,36 +41,14 @@ record NodeLane(
         List<Role> roles,
         NearFailure<Change> changes,
         List<LogLine> logs,
+        List<Thrown> exceptions,
+        List<Long> startNanos,
         List<Offset> clock) {
     /**
-     * @param role "leader", "follower", …, "down" if the node did not answer, or "" if it does not
-     *     report its role
-     * @param term 0 if unknown
-     * @param sampled whether the lab only asked the node at this time, so that the change happened
-     *     earlier
-     */
-    record Role(long micros, String role, long term, boolean sampled) {
-        boolean isLeader() {
-            return role.equals("leader");
-        }
-
-        /** Returns whether the lab asked the node, but learned nothing. */
-        boolean isSilence() {
-            return sampled && (role.equals("down") || role.isEmpty());
-        }
-    }
-
-    /**
-     * @param topic "vote", "log", "commit", "truncate", "snapshot" or "config"
-     * @param value for "vote", the candidate; for "log", the new entry's index and term ("17/3");
-     *     for "commit", the commit index; for "truncate", the first removed index
-     */
-    record Change(long micros, String topic, long term, String value, String words) {}
-
-    /**
      * @param level 0 for information, 1 for a warning, 2 for an error
+     * @param offset where the line begins in its file
      */
-    record LogLine(long micros, int level, String text) {}
+    record LogLine(long micros, int level, String text, long offset) {}
 
     record Offset(long micros, double millis) {}
 
@@ -79,11 +58,7 @@ record NodeLane(
     /** Smaller clock offsets are measurement noise, which a busy machine can cause. */
     private static final int CLOCK_NOISE_MILLIS = 100;
 
-    private static final int LOG_LINES_MAX = 3000;
-    private static final int TEXT_MAX = 400;
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final Pattern LOG =
-            Pattern.compile("^(\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z)\\s+(\\w+)\\s+(.*)$");
 
     /**
      * Reads the nodes of a run's folder, sorted by name. Unreadable files are reported and left
@@ -93,6 +68,11 @@ record NodeLane(
      *     too many changes, only those near this time are kept
      */
     static List<NodeLane> read(Path runFolder, long failureMicros, Consumer<String> problems) {
+        return read(runFolder, failureMicros, CHANGES_MAX, problems);
+    }
+
+    static List<NodeLane> read(
+            Path runFolder, long failureMicros, int changesMax, Consumer<String> problems) {
         List<NodeLane> lanes = new ArrayList<>();
         Path nodes = runFolder.resolve("nodes");
         if (!Files.isDirectory(nodes)) {
@@ -108,6 +88,7 @@ record NodeLane(
                         changes.computeIfAbsent(
                                         line.path("node").asString(""), _ -> new ArrayList<>())
                                 .add(line));
+        long beginMicros = beginUtcMicros(runFolder);
         try (Stream<Path> folders = Files.list(nodes)) {
             for (Path folder :
                     folders.filter(Files::isDirectory)
@@ -115,8 +96,11 @@ record NodeLane(
                             .toList()) {
                 String id = folder.getFileName().toString();
                 lanes.add(
-                        new Reading(runFolder, id, problems)
-                                .lane(changes.getOrDefault(id, List.of()), failureMicros));
+                        new Reading(runFolder, id, beginMicros, problems)
+                                .lane(
+                                        changes.getOrDefault(id, List.of()),
+                                        failureMicros,
+                                        changesMax));
             }
         } catch (IOException e) {
             problems.accept("the nodes' folders cannot be read: " + e.getMessage());
@@ -125,13 +109,35 @@ record NodeLane(
     }
 
     /** Returns when a run began, in microseconds since 1970; Long.MIN_VALUE if it is unknown. */
-    static long beginUtcMicros(Path runFolder, String node) {
-        Reading reading = new Reading(runFolder, node, _ -> {});
-        reading.readStatuses();
-        return reading.beginUtcMicros.isEmpty() ? Long.MIN_VALUE : reading.begin();
+    static long beginUtcMicros(Path runFolder) {
+        // Each sample of a status gives an estimate.
+        List<Long> estimates = new ArrayList<>();
+        for (String node :
+                Objects.requireNonNullElse(
+                        runFolder.resolve("nodes").toFile().list(), new String[0])) {
+            lines(
+                    runFolder,
+                    "nodes/" + node + "/status.jsonl",
+                    FileFormat.STATUS_LINES,
+                    _ -> {},
+                    line -> {
+                        if (line.path("utc").isNumber()) {
+                            estimates.add(
+                                    line.path("utc").asLong() * 1000
+                                            - line.path("time").asLong(0) / 1000);
+                        }
+                    });
+        }
+        if (estimates.isEmpty()) {
+            return Long.MIN_VALUE;
+        }
+        estimates.sort(Comparator.naturalOrder());
+        long median = estimates.get(estimates.size() / 2);
+        // A virtual run begins at a whole millisecond, and its samples are rounded down.
+        return median < NodeMessages.UTC_MICROS_MIN ? Math.ceilDiv(median, 1000) * 1000 : median;
     }
 
-    private static void lines(
+    static void lines(
             Path runFolder,
             String name,
             FileFormat format,
@@ -177,34 +183,28 @@ record NodeLane(
     private static final class Reading {
         private final Path runFolder;
         private final String id;
-        private final Path folder;
+
         private final Consumer<String> problems;
         private final List<Role> samples = new ArrayList<>();
         private final List<Offset> clock = new ArrayList<>();
 
-        // Estimates of when the run began, in UTC. There is one for each line of status.jsonl that
-        // has a UTC timestamp.
-        private final List<Long> beginUtcMicros = new ArrayList<>();
+        private final long beginMicros;
 
-        Reading(Path runFolder, String id, Consumer<String> problems) {
+        Reading(Path runFolder, String id, long beginMicros, Consumer<String> problems) {
+            this.beginMicros = beginMicros;
             this.runFolder = runFolder;
             this.id = id;
-            this.folder = runFolder.resolve("nodes").resolve(id);
+
             this.problems = problems;
         }
 
-        void readStatuses() {
+        NodeLane lane(List<JsonNode> reported, long failureMicros, int changesMax) {
             lines(
                     runFolder,
                     "nodes/" + id + "/status.jsonl",
                     FileFormat.STATUS_LINES,
                     problems,
                     this::status);
-            beginUtcMicros.sort(Comparator.naturalOrder());
-        }
-
-        NodeLane lane(List<JsonNode> reported, long failureMicros) {
-            readStatuses();
             lines(
                     runFolder,
                     "nodes/" + id + "/clock.jsonl",
@@ -215,19 +215,33 @@ record NodeLane(
                                     new Offset(
                                             line.path("time").asLong(0) / 1000,
                                             line.path("offsetMillis").asDouble(0))));
-            List<Change> all = beginUtcMicros.isEmpty() ? List.of() : changes(reported);
-            var kept = new NearFailure<Change>(failureMicros, CHANGES_MAX);
+            boolean hasBegin = beginMicros != Long.MIN_VALUE;
+            List<Change> all = hasBegin ? changes(reported) : List.of();
+            var kept = new NearFailure<Change>(failureMicros, changesMax);
             all.stream()
                     .filter(change -> !isRole(change))
-                    .forEach(change -> kept.add(change, change.micros));
-            return new NodeLane(id, roles(all), kept, logs(), clock);
+                    .forEach(change -> kept.add(change, change.micros()));
+
+            NodeOutput output =
+                    new NodeOutput(
+                            id,
+                            micros -> hasBegin ? runMicros(micros) : Long.MIN_VALUE,
+                            failureMicros);
+            output.read(runFolder, beginMicros, problems);
+            List<Long> starts =
+                    all.stream()
+                            .filter(
+                                    change ->
+                                            change.topic().equals("role")
+                                                    && change.value().isEmpty())
+                            .map(change -> change.micros() * 1000)
+                            .toList();
+            return new NodeLane(
+                    id, roles(all), kept, output.lines(), output.exceptions(), starts, clock);
         }
 
         private void status(JsonNode line) {
             long micros = line.path("time").asLong(0) / 1000;
-            if (line.path("utc").isNumber()) {
-                beginUtcMicros.add(line.path("utc").asLong() * 1000 - micros);
-            }
             JsonNode status = line.path("status");
             samples.add(
                     status.isObject()
@@ -258,7 +272,7 @@ record NodeLane(
          * node's clock.
          */
         private long runMicros(long nodeMicros) {
-            long micros = nodeMicros - begin();
+            long micros = nodeMicros - beginMicros;
             for (int i = 0; i < clock.size(); i++) {
                 double millis = clock.get(i).millis;
                 long right = micros - Math.round(millis * 1000);
@@ -270,12 +284,8 @@ record NodeLane(
             return micros;
         }
 
-        private long begin() {
-            return beginUtcMicros.get(beginUtcMicros.size() / 2);
-        }
-
         private static boolean isRole(Change change) {
-            return change.topic.equals("role") || change.topic.equals("term");
+            return change.topic().equals("role") || change.topic().equals("term");
         }
 
         /**
@@ -288,10 +298,10 @@ record NodeLane(
             int next = 0;
             boolean reported = false;
             for (Role sample : samples) {
-                while (next < changes.size() && changes.get(next).micros <= sample.micros) {
+                while (next < changes.size() && changes.get(next).micros() <= sample.micros()) {
                     reported |= add(roles, changes.get(next++));
                 }
-                boolean down = sample.role.equals("down");
+                boolean down = sample.role().equals("down");
                 if (down || !reported) {
                     add(roles, sample);
                 }
@@ -306,78 +316,23 @@ record NodeLane(
                 return false;
             }
             Role last = roles.isEmpty() ? null : roles.getLast();
-            if (change.topic.equals("role")) {
-                add(roles, new Role(change.micros, change.value, change.term, false));
-            } else if (last == null || change.term > last.term) {
+            if (change.topic().equals("role")) {
+                add(roles, new Role(change.micros(), change.value(), change.term(), false));
+            } else if (last == null || change.term() > last.term()) {
                 // A node enters a newer term as a follower (§5.1).
-                add(roles, new Role(change.micros, "follower", change.term, false));
+                add(roles, new Role(change.micros(), "follower", change.term(), false));
             }
             return true;
         }
 
         private static void add(List<Role> roles, Role role) {
-            if (!roles.isEmpty() && roles.getLast().micros == role.micros) {
+            if (!roles.isEmpty() && roles.getLast().micros() == role.micros()) {
                 roles.removeLast();
             }
             Role last = roles.isEmpty() ? null : roles.getLast();
-            if (last == null || !last.role.equals(role.role) || last.term != role.term) {
+            if (last == null || !last.role().equals(role.role()) || last.term() != role.term()) {
                 roles.add(role);
             }
-        }
-
-        private static long micros(Instant instant) {
-            return instant.getEpochSecond() * 1_000_000 + instant.getNano() / 1000;
-        }
-
-        private List<LogLine> logs() {
-            List<LogLine> lines = new ArrayList<>();
-            Path file = folder.resolve("node.log");
-            if (beginUtcMicros.isEmpty() || !Files.exists(file)) {
-                return lines;
-            }
-            long left = 0;
-            long nodeMicros = Long.MIN_VALUE;
-            int level = 0;
-            try (BufferedReader in = open(file)) {
-                for (String line = in.readLine(); line != null; line = in.readLine()) {
-                    Matcher matcher = LOG.matcher(line);
-                    String text = line;
-                    if (matcher.matches()) {
-                        nodeMicros = micros(Instant.parse(matcher.group(1)));
-                        level = level(matcher.group(2));
-                        text = matcher.group(3);
-                        String own = folder.getFileName() + " ";
-                        text = text.startsWith(own) ? text.substring(own.length()) : text;
-                    }
-                    if (nodeMicros == Long.MIN_VALUE) {
-                        continue;
-                    }
-                    if (lines.size() < LOG_LINES_MAX || level > 0) {
-                        lines.add(new LogLine(runMicros(nodeMicros), level, cut(text)));
-                    } else {
-                        left++;
-                    }
-                }
-            } catch (IOException | DateTimeParseException e) {
-                problems.accept(file + " cannot be read: " + e.getMessage());
-            }
-            if (left > 0) {
-                problems.accept(
-                        left + " lines of " + folder.getFileName() + "'s log are not on this page");
-            }
-            return lines;
-        }
-
-        private static int level(String word) {
-            return switch (word.toUpperCase(Locale.ROOT)) {
-                case "WARN", "WARNING" -> 1;
-                case "ERROR", "FATAL", "SEVERE" -> 2;
-                default -> 0;
-            };
-        }
-
-        private static String cut(String text) {
-            return text.length() <= TEXT_MAX ? text : text.substring(0, TEXT_MAX) + "…";
         }
     }
 }

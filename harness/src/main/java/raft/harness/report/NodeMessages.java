@@ -1,8 +1,10 @@
 package raft.harness.report;
 
 import raft.checker.history.HistoryIndex;
+import raft.harness.cluster.Gist;
 import raft.harness.files.FileFormat;
 import raft.harness.files.NewerFormatException;
+import raft.harness.why.Sent;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -12,178 +14,108 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/**
- * The messages between nodes, for runs that recorded them in {@code messages.jsonl}.
- *
- * @param types message types; {@link Sent#type} is an index into this list
- * @param areIncomplete whether there were too many messages, so that some were left out
- * @param aheadMicros how far the times in the file are ahead of those in the history
- */
-record NodeMessages(
-        List<Type> types, Collection<Sent> messages, boolean areIncomplete, long aheadMicros) {
+/** The messages between nodes, for runs that recorded them in {@code messages.jsonl}. */
+final class NodeMessages {
     static final String FILE = "messages.jsonl";
-
-    private static final int COUNT_MAX = 30_000;
 
     /** Captured messages have times since 1970, which are higher than this. */
     static final long UTC_MICROS_MIN = 1_000_000_000_000_000L;
 
-    private static final int LAST_PER_TYPE = 2;
+    /** So many messages may come before the first request of a client. */
+    private static final int WAITING_MAX = 10_000;
+
     private static final int VALUE_LENGTH_MAX = 60;
     private static final int CONTENT_LENGTH_MAX = 160;
 
-    private static final NodeMessages NONE = new NodeMessages(List.of(), List.of(), false, 0);
-
-    /** What a message is for. The report draws each purpose in its own way. */
-    enum Purpose {
-        VOTE,
-        APPEND,
-        HEARTBEAT,
-        OTHER;
-
-        /** Guesses the purpose from the type's name, because each Raft has its own names. */
-        static Purpose of(String name, JsonNode body) {
-            String lower = name.toLowerCase(Locale.ROOT);
-            // Most programs send AppendEntries without entries as a heartbeat.
-            boolean isEmpty = body.path("entries").isArray() && body.path("entries").isEmpty();
-            return lower.contains("vote")
-                    ? VOTE
-                    : lower.contains("heartbeat") || (lower.contains("append") && isEmpty)
-                            ? HEARTBEAT
-                            : lower.contains("append") ? APPEND : OTHER;
-        }
-    }
-
-    record Type(String name, Purpose purpose) {}
+    private NodeMessages() {}
 
     /**
-     * A message that was sent. A message that arrived twice has two of these records. Times are
-     * microseconds since the workload began.
+     * Adds the messages of a run to {@code kept}; none if the file does not exist.
      *
-     * @param tookMicros time until it arrived; -1 if it was lost
-     * @param from index of the sender in the list of nodes
-     * @param to index of the receiver in the list of nodes
-     * @param content the fields of the message's body as text, without the type
+     * @param history the run's history. If the times in the file count from the start of the
+     *     cluster, the first request aligns them with the times in the history
      */
-    record Sent(long micros, long tookMicros, int from, int to, int type, String content) {}
-
-    /**
-     * Reads the messages of a run; none if the file does not exist.
-     *
-     * @param nodes the nodes in the order in which the report shows them
-     * @param history the run's history. Times in the file count from the start of the cluster, so
-     *     the first request is used to align them with the times in the history.
-     * @param failureMicros when the run failed; Long.MAX_VALUE if it did not
-     */
-    static NodeMessages read(
+    static NearFailure<Sent> read(
             Path runFolder,
             List<String> nodes,
             HistoryIndex history,
-            long failureMicros,
+            NearFailure<Sent> kept,
             Consumer<String> problems) {
         Path file = runFolder.resolve(FILE);
         if (!Files.exists(file)) {
-            return NONE;
+            return kept;
         }
-        List<Type> types = new ArrayList<>();
-        var messages = new NearFailure<Sent>(failureMicros, COUNT_MAX);
+        List<JsonNode> waiting = new ArrayList<>();
         long aheadMicros = Long.MIN_VALUE;
         try (BufferedReader lines = Files.newBufferedReader(file)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 JsonNode entry =
                         FileFormat.MESSAGE_LINES.known(JsonMapper.shared().readTree(line), file);
-                JsonNode message = entry.path("message");
-                int from = nodes.indexOf(message.path("src").asString(""));
-                int to = nodes.indexOf(message.path("dest").asString(""));
+                String from = entry.path("message").path("src").asString("");
+                boolean isToNode = nodes.contains(entry.path("message").path("dest").asString(""));
                 long sent = micros(entry.path("sent"));
-                if (aheadMicros == Long.MIN_VALUE && from < 0 && to >= 0) {
-                    aheadMicros = sent - firstRequestMicros(history);
-                } else if (aheadMicros == Long.MIN_VALUE && sent > UTC_MICROS_MIN && from >= 0) {
-                    aheadMicros = NodeLane.beginUtcMicros(runFolder, nodes.get(from));
+                if (aheadMicros == Long.MIN_VALUE
+                        && isToNode
+                        && from.matches("c\\d+")
+                        && !nodes.contains(from)) {
+                    // In virtual time, the messages are on the clock of the nodes' status.
+                    long begin = NodeLane.beginUtcMicros(runFolder);
+                    boolean isVirtual = begin != Long.MIN_VALUE && begin < UTC_MICROS_MIN;
+                    aheadMicros = isVirtual ? begin : sent - firstRequestMicros(history);
+                } else if (aheadMicros == Long.MIN_VALUE
+                        && sent > UTC_MICROS_MIN
+                        && nodes.contains(from)) {
+                    aheadMicros = NodeLane.beginUtcMicros(runFolder);
                     if (aheadMicros == Long.MIN_VALUE) {
-                        return NONE;
+                        break;
                     }
                 }
-                if (from < 0
-                        || to < 0
-                        || aheadMicros == Long.MIN_VALUE
-                        || (sent < aheadMicros && sent > UTC_MICROS_MIN)) {
-                    continue;
+                if (isToNode && nodes.contains(from) && waiting.size() < WAITING_MAX) {
+                    waiting.add(entry);
                 }
-                JsonNode body = message.path("body");
-                String name = message.path("type").asString(body.path("type").asString(""));
-                Type type = new Type(name, Purpose.of(name, body));
-                if (!types.contains(type)) {
-                    types.add(type);
-                }
-                long micros = sent - aheadMicros;
-                for (long took : tookMicros(entry.path("arrives"), sent)) {
-                    messages.add(
-                            new Sent(micros, took, from, to, types.indexOf(type), content(body)),
-                            micros);
+                if (aheadMicros != Long.MIN_VALUE) {
+                    for (JsonNode one : waiting) {
+                        add(one, aheadMicros, kept);
+                    }
+                    waiting.clear();
                 }
             }
         } catch (IOException | JacksonException | NewerFormatException e) {
             // The last line is incomplete if the lab was killed.
             problems.accept(FILE + " has a line that cannot be read");
         }
-        return new NodeMessages(
-                types,
-                messages.items(),
-                messages.startsLate() || messages.endsEarly(),
-                aheadMicros);
+        return kept;
     }
 
-    /**
-     * Returns the last messages before a failure, oldest first: at most {@link #LAST_PER_TYPE} of
-     * each type, from different senders. Messages that contain "true", such as granted votes, count
-     * as a separate type. Lost messages are left out.
-     *
-     * @param nodes as in {@link #read}
-     * @param node only the messages from and to this node; "" for all
-     */
-    List<String> last(List<String> nodes, String node, long failureMicros) {
-        var last = new HashMap<List<Object>, ArrayDeque<Sent>>();
-        int only = nodes.indexOf(node);
-        for (Sent sent : messages) {
-            if (sent.micros <= failureMicros
-                    && sent.tookMicros >= 0
-                    && (only < 0 || sent.from == only || sent.to == only)) {
-                var ofType =
-                        last.computeIfAbsent(
-                                List.of(sent.type, sent.content.contains("true")),
-                                _ -> new ArrayDeque<>());
-                ofType.removeIf(older -> older.from == sent.from);
-                ofType.addLast(sent);
-                if (ofType.size() > LAST_PER_TYPE) {
-                    ofType.removeFirst();
-                }
-            }
+    private static void add(JsonNode entry, long aheadMicros, NearFailure<Sent> kept) {
+        JsonNode message = entry.path("message");
+        JsonNode body = message.path("body");
+        Gist gist =
+                entry.has("raft")
+                        ? JsonMapper.shared().treeToValue(entry.get("raft"), Gist.class)
+                        : null;
+        long sent = micros(entry.path("sent"));
+        long micros = sent - aheadMicros;
+        for (long took : tookMicros(entry.path("arrives"), sent)) {
+            kept.add(
+                    new Sent(
+                            micros * 1000,
+                            took < 0 ? Sent.LOST : (micros + took) * 1000,
+                            message.path("src").asString("").intern(),
+                            message.path("dest").asString("").intern(),
+                            (body.path("type").isString() ? body : message)
+                                    .path("type")
+                                    .asString("")
+                                    .intern(),
+                            content(body),
+                            gist),
+                    micros);
         }
-        return last.values().stream()
-                .flatMap(Collection::stream)
-                .sorted(Comparator.comparingLong(Sent::micros))
-                .map(
-                        sent ->
-                                String.format(
-                                        Locale.ROOT,
-                                        "%.3f s %s → %s %s %s",
-                                        sent.micros / 1e6,
-                                        nodes.get(sent.from),
-                                        nodes.get(sent.to),
-                                        types.get(sent.type).name,
-                                        sent.content))
-                .toList();
     }
 
     private static long firstRequestMicros(HistoryIndex history) {

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
+import raft.harness.why.Failure;
+import raft.harness.why.FaultSpan;
+import raft.harness.why.Sent;
 
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
@@ -59,7 +62,7 @@ final class PageData {
     String packed(
             List<FaultSpan> faults,
             List<NodeLane> nodes,
-            NodeMessages messages,
+            NearFailure<Sent> messages,
             @Nullable Counterexample why,
             List<Failure> failures,
             int concurrency)
@@ -83,7 +86,7 @@ final class PageData {
             operations(json);
             faults(json, faults);
             nodes(json, nodes);
-            messages(json, messages);
+            messages(json, messages, nodes.stream().map(NodeLane::id).toList());
             counterexample(json, why);
             failures(json, failures);
             json.writeEndObject();
@@ -297,28 +300,33 @@ final class PageData {
         json.writeEndArray();
     }
 
-    private static void messages(JsonGenerator json, NodeMessages messages) {
-        json.writeBooleanProperty("messagesIncomplete", messages.areIncomplete());
+    private static void messages(
+            JsonGenerator json, NearFailure<Sent> messages, List<String> nodes) {
+        json.writeBooleanProperty(
+                "messagesIncomplete", messages.startsLate() || messages.endsEarly());
+        List<List<String>> types =
+                messages.items().stream().map(PageData::type).distinct().toList();
         json.writeArrayPropertyStart("messageTypes");
-        each(
-                json,
-                messages.types(),
-                type -> {
-                    json.writeString(type.name());
-                    json.writeString(type.purpose().name().toLowerCase(Locale.ROOT));
-                });
+        each(json, types, type -> type.forEach(json::writeString));
         json.writeArrayPropertyStart("messages");
         each(
                 json,
-                messages.messages(),
+                messages.items(),
                 sent -> {
-                    json.writeNumber(sent.micros());
-                    json.writeNumber(sent.tookMicros());
-                    json.writeNumber(sent.from());
-                    json.writeNumber(sent.to());
-                    json.writeNumber(sent.type());
+                    json.writeNumber(sent.nanos() / 1000);
+                    json.writeNumber(
+                            sent.arrivedNanos() == Sent.LOST
+                                    ? -1
+                                    : (sent.arrivedNanos() - sent.nanos()) / 1000);
+                    json.writeNumber(nodes.indexOf(sent.from()));
+                    json.writeNumber(nodes.indexOf(sent.to()));
+                    json.writeNumber(types.indexOf(type(sent)));
                     json.writeString(sent.content());
                 });
+    }
+
+    private static List<String> type(Sent sent) {
+        return List.of(sent.type(), MessagePurpose.of(sent).name().toLowerCase(Locale.ROOT));
     }
 
     private static void failures(JsonGenerator json, List<Failure> failures) {

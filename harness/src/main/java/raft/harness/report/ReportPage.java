@@ -10,6 +10,10 @@ import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
+import raft.harness.why.Diagnosis;
+import raft.harness.why.Failure;
+import raft.harness.why.FaultSpan;
+import raft.harness.why.Sent;
 
 import tools.jackson.databind.JsonNode;
 
@@ -24,7 +28,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Writes the HTML page of one run: a single file that works offline.
@@ -52,12 +55,15 @@ public final class ReportPage {
                     "charts",
                     "start");
 
+    private static final int MESSAGES_MAX = 30_000;
+
     private final RunFiles run;
     private final HistoryIndex history;
     private final Set<String> problems = new LinkedHashSet<>();
     private final @Nullable Counterexample why;
     private final Statistics statistics;
     private final List<FaultSpan> faults;
+    private final @Nullable Explained explained;
     private final List<Failure> failures;
     private final List<NodeLane> nodes;
 
@@ -66,10 +72,12 @@ public final class ReportPage {
         this.history = history;
         problems.addAll(run.problems());
         problems.addAll(history.warnings());
-        this.why = Counterexample.of(run, history);
+        this.explained =
+                Explained.of(run, history, history.header(), Counterexample.of(run, history));
+        this.why = explained == null ? null : explained.example();
         this.statistics = Statistics.of(history);
         this.faults = FaultSpan.of(history);
-        this.failures = Failure.of(run, history, why);
+        this.failures = explained == null ? List.of() : explained.failures();
         this.nodes = NodeLane.read(run.folder(), failureMicros(), problems::add);
     }
 
@@ -156,12 +164,12 @@ public final class ReportPage {
                             from / 1e9,
                             to / 1e9));
         }
-        NodeMessages messages =
+        NearFailure<Sent> messages =
                 NodeMessages.read(
                         run.folder(),
                         nodes.stream().map(NodeLane::id).toList(),
                         history,
-                        failureMicros(),
+                        new NearFailure<>(failureMicros(), MESSAGES_MAX),
                         problems::add);
         String packed =
                 data.packed(
@@ -299,8 +307,8 @@ public final class ReportPage {
     private String why() {
         StringBuilder out = new StringBuilder();
         out.append("<h2>").append(Html.text(headline())).append("</h2>");
-        if (!failures.isEmpty()) {
-            failure(out, failures.getFirst());
+        if (explained != null) {
+            failure(out, explained.diagnosis());
         }
         List<String> more = new ArrayList<>();
         failures.stream()
@@ -314,15 +322,8 @@ public final class ReportPage {
                                                 failure.toNanos() / 1e9,
                                                 failure.rule(),
                                                 failure.words())));
-        for (JsonNode reason : run.results().path("reasons")) {
-            String words = reason.asString("");
-            if (failures.stream().noneMatch(failure -> failure.covers(words))) {
-                more.add(words);
-            }
-        }
-        if (failures.stream().limit(1).noneMatch(first -> first.rule().isLiveness())) {
-            more.addAll(run.texts("stuckNodes"));
-        }
+        more.addAll(run.otherReasons());
+        more.addAll(run.texts("stuckNodes"));
         more.addAll(run.texts("selfTest"));
         run.texts("warnings").forEach(warning -> more.add("Warning: " + warning));
         list(out, more);
@@ -337,22 +338,15 @@ public final class ReportPage {
         }
     }
 
-    private void failure(StringBuilder out, Failure failure) {
-        Failure.Context context = failure.context(run, nodes, history);
-        out.append("<div class=\"why\">");
-        Stream.concat(failure.words().lines(), context.situation().lines())
-                .forEach(line -> out.append("<p>").append(Html.text(line)).append("</p>"));
-        out.append("</div>");
+    private void failure(StringBuilder out, Diagnosis diagnosis) {
+        out.append(DiagnosisPart.answer(diagnosis));
         if (why != null && !why.events().isEmpty()) {
             out.append(CyclePicture.of(why));
             counterexample(out, why);
         }
         out.append("<p class=\"noprint\"><button type=\"button\" data-failing>");
         out.append("Show it in the timeline</button></p>");
-        if (failure.hasMoment()) {
-            out.append("<h3 class=\"part\">What the cluster was doing</h3>");
-            list(out, context.surroundings());
-        }
+        out.append(DiagnosisPart.surroundings(diagnosis));
     }
 
     private String headline() {
@@ -376,7 +370,7 @@ public final class ReportPage {
             case "violation" ->
                     failures.isEmpty()
                             ? "The system under test is wrong"
-                            : failures.getFirst().headline(run);
+                            : failures.getFirst().headline(run.promise());
             case "unknown" -> "The check ended without a verdict";
             case "insufficient-evidence" -> "Nothing wrong was found, but too little was tested";
             case "error" -> "The lab or its environment failed; no verdict on the system";

@@ -8,6 +8,7 @@ import raft.checker.Verdict;
 import raft.checker.history.HistoryEvent;
 import raft.checker.model.Isolation;
 import raft.checker.txn.Anomaly;
+import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Overheard;
 
@@ -116,8 +117,22 @@ public record Results(
      * @param millis when it happened; -1 if unknown
      * @param words what happened, with the names of the nodes
      * @param finding the words without their heading, which names the rule and perhaps the time
+     * @param node the node that broke the rule; "" if the check does not say
+     * @param proof the numbers of the messages that show it
      */
-    public record BrokenRule(String rule, long millis, String words, String finding) {}
+    public record BrokenRule(
+            String rule, long millis, String words, String finding, String node, List<Long> proof) {
+        /** Returns what a judgment says, with the time since the start of the workload. */
+        public static BrokenRule of(Judgment broken, long millis) {
+            return new BrokenRule(
+                    broken.rule().name(),
+                    millis,
+                    broken.words(),
+                    broken.finding(),
+                    broken.node(),
+                    broken.proof());
+        }
+    }
 
     /**
      * What transactions did wrong.

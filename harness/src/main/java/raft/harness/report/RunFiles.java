@@ -136,6 +136,18 @@ public final class RunFiles {
                 : objections(results);
     }
 
+    /** Returns the reasons for the verdict that are no broken rules, such as errors of the lab. */
+    List<String> otherReasons() {
+        List<String> broken =
+                results.path("brokenRules")
+                        .valueStream()
+                        .map(rule -> rule.path("words").asString(""))
+                        .toList();
+        return texts("reasons").stream()
+                .filter(reason -> broken.stream().noneMatch(reason::endsWith))
+                .toList();
+    }
+
     /** Returns the reasons in the content of a results.json, and then its failed gates. */
     public static List<String> objections(JsonNode results) {
         Stream<JsonNode> failedGates =
@@ -159,7 +171,7 @@ public final class RunFiles {
     }
 
     /** Returns what a valid history of this run is: "linearizable", "serializable", … */
-    String promise() {
+    public String promise() {
         return Isolation.promiseOf(results.path("isolation").asString(""));
     }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** A run's results as text for a terminal of at least 80 columns. */
 public final class Summary {
@@ -19,6 +20,13 @@ public final class Summary {
      * command to repeat the run.
      */
     public static List<String> lines(Results results) {
+        return lines(results, List.of());
+    }
+
+    /**
+     * @param diagnosis the lines that explain a violation, in place of the judges' own words
+     */
+    public static List<String> lines(Results results, List<String> diagnosis) {
         List<String> lines = new ArrayList<>();
         if (results.operations() > 0) {
             addWhatHappened(results, lines);
@@ -36,25 +44,20 @@ public final class Summary {
             lines.add("The last operations of the self-test:");
             lines.addAll(results.selfTest());
         }
-        if (results.explanation() != null) {
-            lines.add("");
-            lines.add("Why the history is not " + results.promise() + ":");
-            results.explanation().lines().forEach(line -> lines.add("  " + line));
-        }
-        if (results.counterexample() != null) {
-            lines.add("");
-            lines.add("The operations involved:");
-            results.counterexample().forEach(line -> lines.add("  " + line));
-            RawAnswers.lines(RawAnswers.kept(Path.of(results.run())))
-                    .forEach(line -> lines.add("  " + line));
-        }
         if (!lines.isEmpty()) {
             lines.add("");
         }
-        lines.add(verdict(results) + neverTested(results));
-        results.reasons().stream()
-                .skip(namesReason(results) ? 1 : 0)
-                .forEach(reason -> lines.add("  " + reason));
+        if (diagnosis.isEmpty()) {
+            lines.add(verdict(results) + neverTested(results));
+            Stream.concat(
+                            Stream.ofNullable(results.explanation()),
+                            results.reasons().stream().skip(namesReason(results) ? 1 : 0))
+                    .forEach(reason -> lines.add("  " + reason));
+            RawAnswers.lines(RawAnswers.kept(Path.of(results.run())))
+                    .forEach(line -> lines.add("  " + line));
+        } else {
+            addDiagnosis(results, diagnosis, lines);
+        }
         results.stuckNodes().forEach(fact -> lines.add("  " + fact));
         if (results.system() != null) {
             lines.add("Tested: " + results.system());
@@ -64,6 +67,25 @@ public final class Summary {
             lines.add("To repeat: " + results.repeat());
         }
         return lines;
+    }
+
+    /** Returns whether the line with the verdict says what the diagnosis starts from. */
+    public static boolean tells(Results results, Explained explained) {
+        return namesReason(results)
+                && results.reasons().getFirst().endsWith(explained.failures().getFirst().finding());
+    }
+
+    private static void addDiagnosis(Results results, List<String> diagnosis, List<String> lines) {
+        // The diagnosis shows the messages that a reason quotes in its other lines.
+        lines.add(verdict(results).lines().findFirst().orElse("") + neverTested(results));
+        lines.addAll(diagnosis);
+        List<String> broken =
+                results.brokenRules().stream().map(Results.BrokenRule::words).toList();
+        results.reasons().stream()
+                .filter(reason -> !broken.contains(reason))
+                .forEach(reason -> lines.add("  " + reason));
+
+        lines.add("");
     }
 
     private static void addWhatHappened(Results results, List<String> lines) {

@@ -6,6 +6,7 @@ import raft.checker.history.HistoryIndex;
 import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.checker.txn.Anomaly;
+import raft.harness.why.FaultSpan;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -13,7 +13,6 @@ import raft.harness.workload.Workload;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -143,10 +142,6 @@ public final class Interpreter {
             }
             new FinalPhase(run, loop, clients, stopRequested).run(workload);
         }
-        run.record.standstill =
-                run.record.stuckNanos > 0
-                        ? run.cluster.standstill(Set.copyOf(run.record.stuckWithout))
-                        : "";
         drain();
         run.record.ended(run.now());
         return run.record;

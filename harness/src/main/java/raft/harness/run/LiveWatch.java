@@ -72,14 +72,11 @@ final class LiveWatch implements AutoCloseable {
         try {
             for (HistoryEvent next = queue.take(); !next.equals(END); next = queue.take()) {
                 live.add(next);
-                if (!said && live.verdict() instanceof Verdict.Violation violation) {
+                if (!said && live.verdict() instanceof Verdict.Violation) {
                     said = true;
                     violationNanos = System.nanoTime();
                     progress.accept(
-                            "VIOLATION at event "
-                                    + next.index()
-                                    + ", found during the run: "
-                                    + violation.explanation().summary());
+                            "VIOLATION at event " + next.index() + ", found during the run");
                 }
             }
         } catch (InterruptedException e) {

@@ -59,13 +59,7 @@ final class RunResults {
     private List<Results.BrokenRule> brokenRules() {
         return decision.all().stream()
                 .filter(one -> one.isViolation() && !one.rule().isOfHistory())
-                .map(
-                        one ->
-                                new Results.BrokenRule(
-                                        one.rule().name(),
-                                        millisOf(one),
-                                        one.words(),
-                                        one.finding()))
+                .map(one -> Results.BrokenRule.of(one, millisOf(one)))
                 .distinct()
                 .toList();
     }

@@ -2,6 +2,7 @@ package raft.harness.run;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.files.FileFormat;
 
@@ -25,7 +26,7 @@ import java.util.function.LongSupplier;
  * <p>Each line contains the time since the workload began, and the wall clock time. The report uses
  * both to place the nodes' logs on the run's timeline.
  */
-final class StatusSamples {
+public final class StatusSamples {
     private static final long EVERY_NANOS = 5_000_000_000L;
 
     private final Path nodes;
@@ -41,6 +42,12 @@ final class StatusSamples {
     StatusSamples(Path runFolder, LongSupplier utcMillis) {
         this.utcMillis = utcMillis;
         this.nodes = runFolder.resolve("nodes");
+    }
+
+    /** Saves only when a run began, for a run whose nodes report each change themselves. */
+    public static void begin(Path runFolder, Cluster cluster) throws IOException {
+        new StatusSamples(runFolder, cluster::utcMillis)
+                .observed(0, cluster.nodes().stream().map(NodeStatus::unreachable).toList());
     }
 
     /**

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.plan.SimOptions;
 import raft.harness.program.ProgramFiles;
 import raft.harness.run.PlantedBug;
+import raft.harness.run.StatusSamples;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,20 +45,29 @@ public final class NodeCode {
                     WORLD_PACKAGE);
 
     private final Function<SimOptions, SimulatedCluster> starter;
+    private final @Nullable Recorder recorder;
     private final @Nullable Plant plant;
     private final @Nullable ProgramFiles program;
+
+    /** Starts a cluster that writes its messages, changes and output into a run's folder. */
+    @FunctionalInterface
+    public interface Recorder {
+        SimulatedCluster start(SimOptions options, Path folder) throws IOException;
+    }
 
     /** The planted bug and the node's sources, so that another JVM can build the same variant. */
     public record Plant(PlantedBug bug, Path sourceRoot, BooleanSupplier isLoaded) {}
 
     private NodeCode(Function<SimOptions, SimulatedCluster> starter, @Nullable Plant plant) {
-        this(starter, plant, null);
+        this(starter, null, plant, null);
     }
 
     private NodeCode(
             Function<SimOptions, SimulatedCluster> starter,
+            @Nullable Recorder recorder,
             @Nullable Plant plant,
             @Nullable ProgramFiles program) {
+        this.recorder = recorder;
         this.starter = starter;
         this.plant = plant;
         this.program = program;
@@ -85,8 +95,10 @@ public final class NodeCode {
      * @param starter starts a cluster of such nodes
      */
     public static NodeCode of(
-            ProgramFiles program, Function<SimOptions, SimulatedCluster> starter) {
-        return new NodeCode(starter, null, program);
+            ProgramFiles program,
+            Function<SimOptions, SimulatedCluster> starter,
+            Recorder recorder) {
+        return new NodeCode(starter, recorder, null, program);
     }
 
     /** Returns whether another JVM can run the same node. */
@@ -104,9 +116,28 @@ public final class NodeCode {
         return plant;
     }
 
+    /** Returns a copy whose cluster records what its nodes do. */
+    NodeCode recordingIn(Path folder) {
+        return new NodeCode(options -> record(options, folder), recorder, plant, program);
+    }
+
+    private SimulatedCluster record(SimOptions options, Path folder) {
+        try {
+            SimulatedCluster cluster =
+                    recorder == null ? start(options) : recorder.start(options, folder);
+            if (recorder == null) {
+                cluster.nodeLog(new NodeLogFiles(folder));
+            }
+            StatusSamples.begin(folder, cluster);
+            return cluster;
+        } catch (IOException e) {
+            throw new UncheckedIOException("the temporary folder of a run cannot be written", e);
+        }
+    }
+
     /** Returns a copy that applies {@code wrapper} to each cluster that it starts. */
     public NodeCode around(UnaryOperator<SimulatedCluster> wrapper) {
-        return new NodeCode(options -> wrapper.apply(start(options)), plant, program);
+        return new NodeCode(options -> wrapper.apply(start(options)), recorder, plant, program);
     }
 
     /**

@@ -158,7 +158,8 @@ public final class SimRun {
         return Judges.ofHistory(scenario.makeWorkload().profile().judge(), BUDGET);
     }
 
-    private static History history(Scenario scenario, List<HistoryEvent> events) {
+    /** Returns the events of a scenario's run as a history. */
+    public static History history(Scenario scenario, List<HistoryEvent> events) {
         Workload workload = scenario.makeWorkload();
         HistoryHeader header =
                 new HistoryHeader(

@@ -459,11 +459,8 @@ public final class StormSearch {
 
     private void report(Finding sure, Shrinker shrinker) throws IOException, InterruptedException {
         observer.tell(
-                "found %s after %.0f s: %s"
-                        .formatted(
-                                sure.kind().words(),
-                                (System.nanoTime() - startNanos) / 1e9,
-                                sure.words().lines().findFirst().orElse("")));
+                "found %s after %.0f s"
+                        .formatted(sure.kind().words(), (System.nanoTime() - startNanos) / 1e9));
         trials.stop().forEach(this::count);
         Finding best = sure;
         if (!asked.shrinking.isZero() && !sure.run().trial().isFirst()) {

@@ -1,5 +1,8 @@
 package raft.harness.wire;
 
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Gist;
 import raft.harness.messages.MessageLog;
 import raft.harness.messages.Said;
 
@@ -22,10 +25,12 @@ final class Recording implements Closeable {
     static final class Line {
         private final long nanos;
         private final String text;
+        private final @Nullable Gist gist;
         private long[] arrivals = {};
 
-        private Line(long nanos, String text) {
+        private Line(long nanos, String text, @Nullable Gist gist) {
             this.nanos = nanos;
+            this.gist = gist;
             this.text = text;
         }
 
@@ -52,9 +57,9 @@ final class Recording implements Closeable {
             writeFirst();
         }
         if (allChars > FILE_CHARS_MAX) {
-            return new Line(nanos, "");
+            return new Line(nanos, "", null);
         }
-        Line line = new Line(nanos, said.json());
+        Line line = new Line(nanos, said.json(), said.gist());
         waiting.add(line);
         waitingChars += line.text.length();
         allChars += line.text.length();
@@ -64,7 +69,7 @@ final class Recording implements Closeable {
     private void writeFirst() {
         Line line = waiting.removeFirst();
         waitingChars -= line.text.length();
-        log.sent(line.nanos, line.text, line.arrivals);
+        log.sent(line.nanos, line.text, line.gist, line.arrivals);
     }
 
     @Override

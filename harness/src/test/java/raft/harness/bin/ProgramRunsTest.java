@@ -18,7 +18,7 @@ import raft.harness.sim.SimRun;
 import raft.harness.sim.Steppable;
 import raft.harness.sim.travel.OtherRunException;
 import raft.harness.sim.travel.Recorded;
-import raft.harness.sim.travel.Story;
+import raft.harness.sim.travel.Travel;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,11 +88,17 @@ class ProgramRunsTest {
     }
 
     @Test
-    void aReplayOfAProgramWithRandomNumbersOfItsOwnTellsNoStory() throws IOException {
+    void aReplayOfAProgramWithRandomNumbersOfItsOwnIsRefused() throws IOException {
         ProgramRuns runs = wrong("random.Random(seed)", "random.Random()");
         Recorded run = Recorded.of(runs.scenario(1, 3, 1_000, "register"), runs.code());
 
-        assertThatThrownBy(() -> Story.ofViolation(run, runs.code(), run.endNanos(), 8))
+        assertThatThrownBy(
+                        () -> {
+                            try (Travel travel =
+                                    new Travel(runs.code(), run, Travel.Listener.NONE)) {
+                                travel.run(() -> false, run.endNanos());
+                            }
+                        })
                 .isInstanceOf(OtherRunException.class)
                 .hasMessageContaining("not deterministic");
     }

@@ -121,7 +121,8 @@ final class RepeatedWritesTest {
                             } catch (IOException e) {
                                 throw new UncheckedIOException(e);
                             }
-                        });
+                        },
+                        null);
         return SimRun.run(
                 new Scenario(
                         options,

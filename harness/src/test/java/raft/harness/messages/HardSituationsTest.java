@@ -30,13 +30,13 @@ final class HardSituationsTest {
         long ledBefore = node.termAsLeader();
         Message step = message(node.name, Message.LAB, "'type':'step'," + fields);
         node.state.reported(step.body(), 0);
-        observer.sent(node, null, step, ledBefore, 0);
+        observer.sent(node, null, step, ledBefore);
     }
 
     private Message send(ObservedNode from, ObservedNode to, String fields) {
         Message message = message(from.name, to.name, fields);
         var _ = observer.check(from, to, message, 0);
-        observer.sent(from, to, message, from.termAsLeader(), 0);
+        observer.sent(from, to, message, from.termAsLeader());
         return message;
     }
 

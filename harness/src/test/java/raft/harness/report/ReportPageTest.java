@@ -235,7 +235,9 @@ final class ReportPageTest {
         assertThat(lane.path("logs").toString())
                 .isEqualTo("[[2000,1,\"something\"],[2000,1,\"\\tat a place\"]]");
         assertThat(lane.path("clock").toString()).isEqualTo("[[3000,-12.5]]");
-        assertThat(page).contains("read 4 is stale").contains("1 lines of nodes/n1/status.jsonl");
+        assertThat(page)
+                .contains("Lost write of key 7")
+                .contains("1 lines of nodes/n1/status.jsonl");
     }
 
     @Test

@@ -50,7 +50,7 @@ class LiveWatchTest {
             written(watch, 3);
         }
         assertThat(said).hasSize(1);
-        assertThat(said.getFirst()).startsWith("VIOLATION at event 5, found during the run: ");
+        assertThat(said.getFirst()).isEqualTo("VIOLATION at event 5, found during the run");
     }
 
     @Test

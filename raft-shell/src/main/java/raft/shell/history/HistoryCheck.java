@@ -88,6 +88,7 @@ public final class HistoryCheck {
      * @param meaning the meaning that was asked for, with the model and initial value that were
      *     used
      * @param seed the seed in the history's header; 0 if there is none
+     * @param notes the assumptions behind a violation; its explanation ends with them too
      */
     public record Result(
             Verdict verdict,
@@ -96,8 +97,9 @@ public final class HistoryCheck {
             double seconds,
             List<HistoryEvent> order,
             Meaning meaning,
-            long seed) {
-        Result with(Verdict other, double otherSeconds) {
+            long seed,
+            List<String> notes) {
+        Result with(Verdict other, double otherSeconds, List<String> otherNotes) {
             return new Result(
                     other,
                     other.equals(verdict) ? outcome : outcomeOf(other),
@@ -105,7 +107,8 @@ public final class HistoryCheck {
                     otherSeconds,
                     order,
                     meaning,
-                    seed);
+                    seed,
+                    otherNotes);
         }
 
         /**
@@ -164,7 +167,8 @@ public final class HistoryCheck {
                 result.seconds(),
                 List.of(),
                 meant,
-                seed);
+                seed,
+                List.of());
     }
 
     /** Checks the same file with another model, without warnings or progress. */
@@ -278,7 +282,8 @@ public final class HistoryCheck {
                 seconds(),
                 order,
                 meant,
-                seed);
+                seed,
+                List.of());
     }
 
     private static Outcome outcomeOf(Verdict verdict) {

@@ -16,10 +16,10 @@ import raft.checker.history.HistoryIndex;
 import raft.harness.files.FileFormat;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
-import raft.harness.report.FaultSpan;
 import raft.harness.report.Results;
 import raft.harness.report.Statistics;
 import raft.harness.run.RunFolder;
+import raft.harness.why.FaultSpan;
 import raft.shell.command.Candidates;
 import raft.shell.command.DurationOption;
 import raft.shell.command.ExitStatus;
@@ -219,7 +219,7 @@ final class ImportCommand implements Callable<Integer> {
                 command,
                 List.of(),
                 List.of(),
-                List.of(),
+                checked.notes(),
                 List.of(),
                 List.of(),
                 null,

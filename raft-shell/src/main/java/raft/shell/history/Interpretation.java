@@ -98,15 +98,18 @@ public final class Interpretation {
         if (guess != null && asked.model() == null) {
             verdict = unlessGuessed(result, guess);
         }
+        List<String> notes = List.of();
         if (verdict instanceof Verdict.Violation violation) {
-            var notes = new Notes(check, result, violation.explanation(), asked, format, left());
-            verdict = noted(violation, notes.sentences());
+            notes =
+                    new Notes(check, result, violation.explanation(), asked, format, left())
+                            .sentences();
+            verdict = noted(violation, notes);
         }
         if (verdict instanceof Verdict.Valid && check.successes().areOnlyReads()) {
             warnings.accept(
                     name + ": only reads succeeded, so the verdict says little about the store");
         }
-        return result.with(verdict, (System.nanoTime() - startNanos) / 1e9);
+        return result.with(verdict, (System.nanoTime() - startNanos) / 1e9, notes);
     }
 
     private HistoryCheck check(Meaning meaning) {

@@ -2,9 +2,9 @@ package raft.shell.history;
 
 import raft.checker.history.HistoryIndex;
 import raft.harness.report.Exports;
-import raft.harness.report.FaultSpan;
 import raft.harness.report.NodeLogLines;
 import raft.harness.report.TextTimeline;
+import raft.harness.why.FaultSpan;
 
 import tools.jackson.databind.json.JsonMapper;
 

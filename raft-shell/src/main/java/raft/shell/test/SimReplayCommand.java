@@ -8,31 +8,26 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import raft.checker.EventLine;
-import raft.checker.Verdict;
-import raft.checker.history.HistoryEvent;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
+import raft.harness.report.Explained;
 import raft.harness.search.Divergence;
 import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
 import raft.harness.search.SelfCheck;
 import raft.harness.search.Showed;
 import raft.harness.sim.NodeCode;
+import raft.harness.sim.RecordedReplay;
 import raft.harness.sim.SimRun;
 import raft.harness.sim.SimulatedCluster;
 import raft.harness.sim.travel.Journey;
 import raft.harness.sim.travel.JourneyFile;
 import raft.harness.sim.travel.Moment;
-import raft.harness.sim.travel.OtherRunException;
-import raft.harness.sim.travel.Recorded;
 import raft.harness.sim.travel.Reenactment;
-import raft.harness.sim.travel.Story;
 import raft.shell.command.Consent;
 import raft.shell.command.ExitStatus;
-import raft.shell.view.StoryView;
-import raft.shell.view.TextLines;
+import raft.shell.view.ExplanationView;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -49,7 +44,6 @@ import java.util.function.Consumer;
         description = "Repeat a run, and show what led to its failure",
         footer = {"Examples:", "  ./raft sim replay 42", "  ./raft sim replay found.json"})
 public class SimReplayCommand implements Callable<Integer> {
-    private static final int STORY_LINES = 8;
 
     @Mixin ChosenRun chosen = new ChosenRun();
 
@@ -69,6 +63,7 @@ public class SimReplayCommand implements Callable<Integer> {
     private @Nullable Showed asked;
 
     private boolean wasOtherRun;
+    private @Nullable Explained explained;
 
     /** Makes this command explain only the given run, and no other that the replay gives. */
     public void explainOnly(Showed original) {
@@ -78,6 +73,11 @@ public class SimReplayCommand implements Callable<Integer> {
     /** Returns the nodes that the command line names. */
     public NodeChoice nodes() {
         return chosen.nodeChoice();
+    }
+
+    /** Returns the explanation of the replay, or null if it did not fail or was another run. */
+    public @Nullable Explained explained() {
+        return explained;
     }
 
     /** Returns whether the replay was not the run of {@link #explainOnly}. */
@@ -114,18 +114,19 @@ public class SimReplayCommand implements Callable<Integer> {
             SimOutput.note(out, found.note(result, chosen.nodeChoice()));
             return verdict(out, original, found, result);
         }
-        Recorded run = Recorded.of(found.scenario(), code);
-        String note = found.note(run.result(), chosen.nodeChoice());
-        SimOutput.note(out, note);
-        wasOtherRun = asked != null && !note.isEmpty();
-        if (wasOtherRun && run.result().failed()) {
-            return ExitStatus.VIOLATION;
+        try (RecordedReplay replay = new RecordedReplay(code)) {
+            SimRun.Result result = SimRun.run(found.scenario(), replay.code(), null);
+            String note = found.note(result, chosen.nodeChoice());
+            SimOutput.note(out, note);
+            wasOtherRun = asked != null && !note.isEmpty();
+            if (wasOtherRun && result.failed()) {
+                return ExitStatus.VIOLATION;
+            }
+            explained =
+                    replay.explain(
+                            SimRun.history(found.scenario(), result.history()), result.judgment());
+            return verdict(out, original, found, result);
         }
-        int status = verdict(out, original, found, run.result());
-        if (run.result().failed() && run.isSeenToFail()) {
-            explain(out, found.scenario(), run, code);
-        }
-        return status;
     }
 
     /** Whether {@code --check} is all that the command does with a scenario. */
@@ -139,7 +140,7 @@ public class SimReplayCommand implements Callable<Integer> {
                         Locale.ROOT, "%7d %11.6f %016x %s%n", number, nanos / 1e9, digest, words);
     }
 
-    private static int verdict(
+    private int verdict(
             PrintWriter out, Original original, Reproduction found, SimRun.Result result) {
         Outcome outcome = found.outcome(result.judgment().outcome());
         SimOutput.print(
@@ -151,35 +152,23 @@ public class SimReplayCommand implements Callable<Integer> {
                         result.eventCount(),
                         result.simulatedNanos() / 1e9,
                         result.digest()));
-        if (!result.judgment().words().isEmpty()) {
-            SimOutput.print(out, result.judgment().words());
+        // The diagnosis shows the messages that a broken rule quotes in its other lines.
+        boolean isOfHistory = result.judgment().rule().isOfHistory();
+        result.judgment()
+                .words()
+                .lines()
+                .limit(explained == null ? Long.MAX_VALUE : isOfHistory ? 0 : 1)
+                .forEach(line -> SimOutput.print(out, line));
+        if (explained != null) {
+            ExplanationView.lines(
+                            explained,
+                            isOfHistory,
+                            List.of(),
+                            Integer.getInteger("raft.terminal.columns", 80))
+                    .forEach(line -> SimOutput.print(out, line));
         }
         SimOutput.note(out, outcome == Outcome.VALID ? original.caveat() : "");
         return outcome.exitStatus();
-    }
-
-    /** Prints the operations that contradict each other, and what led to the failure. */
-    private static void explain(PrintWriter out, Scenario scenario, Recorded run, NodeCode code) {
-        int width = Integer.getInteger("raft.terminal.columns", 80);
-        long untilNanos = run.endNanos();
-        if (run.result().judgment().rule().isOfHistory()
-                && SimRun.check(scenario, run.result().history())
-                        instanceof Verdict.Violation violation) {
-            SimOutput.print(out, "");
-            SimOutput.print(out, "The operations that matter:");
-            for (HistoryEvent event : violation.explanation().events()) {
-                SimOutput.print(out, TextLines.fit(EventLine.of(event), width));
-                untilNanos = event.timeNanos();
-            }
-        }
-        SimOutput.print(out, "");
-        try {
-            List<Story.Line> story = Story.ofViolation(run, code, untilNanos, STORY_LINES);
-            SimOutput.print(out, "How it came about, newest first:");
-            StoryView.lines(story, width).forEach(line -> SimOutput.print(out, line));
-        } catch (OtherRunException e) {
-            SimOutput.note(out, String.valueOf(e.getMessage()));
-        }
     }
 
     /** Repeats a session that was saved in the shell. */

@@ -9,6 +9,7 @@ import raft.harness.plan.Asked;
 import raft.harness.plan.Load;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Settings;
+import raft.harness.report.Explained;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
@@ -20,6 +21,7 @@ import raft.harness.storms.Tried;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.shell.command.ProgressLine;
+import raft.shell.view.DiagnosisView;
 import raft.shell.view.TextLines;
 
 import java.io.IOException;
@@ -165,7 +167,15 @@ final class StormSearching implements StormSearch.Observer {
         for (Finding finding : totals.findings()) {
             out.println();
             out.println("Finding " + ++number + ": " + finding.kind().words());
-            say(out, "  ", finding.words());
+            Explained explained = TestOutput.explained(finding.run().results());
+            if (explained == null) {
+                say(out, "  ", finding.words());
+            } else {
+                new DiagnosisView(explained.diagnosis(), columns() - 2)
+                        .firstScreen()
+                        .forEach(line -> out.println(("  " + line).stripTrailing()));
+                out.println();
+            }
             printFaults(finding, out);
             out.println("  To explain: " + explain(finding));
             out.println("  To repeat at true speed: " + repeat(finding));

@@ -7,8 +7,10 @@ import picocli.CommandLine;
 import raft.harness.faults.FaultChoice;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Hard;
+import raft.harness.judge.Outcome;
 import raft.harness.plan.Settings;
 import raft.harness.report.Comparison;
+import raft.harness.report.Explained;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
@@ -17,6 +19,7 @@ import raft.harness.subject.Subject;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.OutputForm;
 import raft.shell.live.Session;
+import raft.shell.view.ExplanationView;
 import raft.shell.view.TextLines;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -24,6 +27,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 
 /** What {@code ./raft test} prints: results on standard output, and all else on standard error. */
@@ -56,7 +60,18 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         if (form == OutputForm.JSON) {
             printJson(results, stormCount + (program == null ? 0 : program.searchedSeeds()));
         } else {
-            Summary.lines(results).forEach(line -> say(out, line));
+            Explained explained = explained(results);
+            int width =
+                    session == null
+                            ? Integer.getInteger("raft.terminal.columns", 80)
+                            : session.columns();
+            Summary.lines(
+                            results,
+                            explained == null
+                                    ? List.of()
+                                    : ExplanationView.brief(
+                                            explained, !Summary.tells(results, explained), width))
+                    .forEach(line -> say(out, line));
             ProgramAdvice advice =
                     program == null ? null : new ProgramAdvice(program.tested, test.settings);
             Path run = Path.of(results.run());
@@ -103,12 +118,23 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         out.flush();
     }
 
+    /** Returns null unless the run has a violation. */
+    static @Nullable Explained explained(Results results) {
+        return results.verdict().equals(Outcome.VIOLATION.label())
+                ? Explained.of(Path.of(results.run()))
+                : null;
+    }
+
     private static boolean isOfUser(Subject subject) {
         return !subject.choice().isOwnNode() && subject.choice().system() == null;
     }
 
     void printJson(Results results, long searchedCount) {
         ObjectNode json = JsonMapper.shared().valueToTree(results);
+        Explained explained = explained(results);
+        if (explained != null) {
+            json.set("diagnosis", JsonMapper.shared().valueToTree(explained.diagnosis()));
+        }
         command.getOut()
                 .println(searchedCount == 0 ? json : json.put("searchedSeeds", searchedCount));
         command.getOut().flush();

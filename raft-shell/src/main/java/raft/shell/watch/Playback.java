@@ -7,8 +7,9 @@ import raft.checker.history.Reading;
 import raft.harness.follow.FollowedCluster;
 import raft.harness.follow.Playhead;
 import raft.harness.report.Counterexample;
-import raft.harness.report.Failure;
+import raft.harness.report.Explained;
 import raft.harness.report.RunFiles;
+import raft.harness.why.Failure;
 import raft.shell.live.LiveCluster;
 import raft.shell.view.TextLines;
 
@@ -85,7 +86,8 @@ final class Playback {
             RunFiles run = new RunFiles(folder);
             HistoryIndex history =
                     HistoryIndex.open(folder.resolve("history.jsonl"), Reading.PLAIN);
-            List<Failure> failures = Failure.of(run, history, Counterexample.of(run, history));
+            List<Failure> failures =
+                    Explained.failures(run, history, Counterexample.of(run, history));
             if (failures.isEmpty()) {
                 answer = List.of("this run has recorded no violation");
             } else if (goesThere) {
@@ -95,7 +97,7 @@ final class Playback {
                 answer =
                         TextLines.wrap(
                                 "",
-                                failures.getFirst().headline(run)
+                                failures.getFirst().headline(run.promise())
                                         + ". "
                                         + failures.getFirst().words(),
                                 76);

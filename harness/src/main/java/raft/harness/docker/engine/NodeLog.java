@@ -6,6 +6,8 @@ import com.github.dockerjava.api.model.Frame;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.OutputTimes;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -78,9 +81,17 @@ public final class NodeLog {
         }
         try {
             Files.write(file, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            stamp();
         } catch (IOException e) {
             // A full disk must not stop the run; the writer of the history reports it.
             writable = false;
+        }
+    }
+
+    /** Records the time of the newest line in the file. */
+    private void stamp() throws IOException {
+        try (OutputTimes times = new OutputTimes(file)) {
+            var _ = times.look(ChronoUnit.NANOS.between(Instant.EPOCH, lastSeen));
         }
     }
 
@@ -152,6 +163,9 @@ public final class NodeLog {
                     "the log of " + container + " cannot be read: " + Engine.rootMessage(e), e);
         }
         Files.move(whole, file, StandardCopyOption.REPLACE_EXISTING);
+        synchronized (this) {
+            stamp();
+        }
     }
 
     private synchronized void copyLine(OutputStream out, byte[] payload) {

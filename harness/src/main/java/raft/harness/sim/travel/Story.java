@@ -6,7 +6,6 @@ import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultEffect;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Rules;
-import raft.harness.sim.NodeCode;
 import raft.harness.sim.Steppable;
 import raft.harness.sim.Steppable.NodeView;
 import raft.harness.sim.Steppable.Occurrence;
@@ -96,20 +95,6 @@ public final class Story {
             lines.addAll(of(travel, elected, most));
         }
         return lines;
-    }
-
-    /**
-     * Replays a failed run, and tells how the failure came about.
-     *
-     * @param code the code that the run used
-     * @param untilNanos virtual time at which to stop if no rule has broken by then
-     * @throws OtherRunException if the replay has other events
-     */
-    public static List<Line> ofViolation(Recorded run, NodeCode code, long untilNanos, int most) {
-        try (Travel travel = new Travel(code, run, Travel.Listener.NONE)) {
-            travel.run(() -> !travel.brokenRules().isEmpty(), untilNanos);
-            return ofViolation(travel, most);
-        }
     }
 
     /**
@@ -253,7 +238,11 @@ public final class Story {
                     node
                             + " won the election of "
                             + term(moment, node)
-                            + (from == null ? "" : " with the vote of " + from);
+                            + (from == null
+                                    ? ""
+                                    : hasVoted(moment, from, node)
+                                            ? " with the vote of " + from
+                                            : " after a message from " + from);
             case "candidate" ->
                     node
                             + " started the election of "
@@ -284,6 +273,29 @@ public final class Story {
                                     + change.after()
                                     + (from == null ? "" : ", because of a message from " + from);
         };
+    }
+
+    /** Returns whether a node has reported its vote for the winner, in the winner's term. */
+    private boolean hasVoted(Moment won, String voter, String winner) {
+        return travel.moments().subList(0, (int) won.number()).stream()
+                .filter(
+                        moment ->
+                                change(moment, voter, "votedFor")
+                                                .filter(vote -> vote.after().equals(winner))
+                                                .isPresent()
+                                        || change(moment, voter, "term").isPresent())
+                .anyMatch(
+                        moment ->
+                                term(moment, voter).equals(term(won, winner))
+                                        && voteAt(moment, voter).equals(winner));
+    }
+
+    private String voteAt(Moment end, String voter) {
+        return travel.moments().subList(0, (int) end.number()).reversed().stream()
+                .flatMap(moment -> change(moment, voter, "votedFor").stream())
+                .findFirst()
+                .map(Change::after)
+                .orElse("");
     }
 
     private String term(Moment moment, String node) {

@@ -1,4 +1,4 @@
-package raft.harness.report;
+package raft.harness.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,6 +25,9 @@ import raft.harness.judge.Rules;
 import raft.harness.messages.MessageLog;
 import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
+import raft.harness.report.Explained;
+import raft.harness.report.Results;
+import raft.harness.report.RunFiles;
 import raft.harness.run.Runs;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.NodeLogFiles;
@@ -277,13 +280,7 @@ final class TrueClaimsTest {
     private static void checkEveryMoment(Results results, TrueRecord truth) throws IOException {
         var run = new RunFiles(Path.of(results.run()));
         HistoryIndex history = HistoryIndex.open(run.history());
-        List<NodeLane> lanes =
-                NodeLane.read(
-                        run.folder(),
-                        Long.MAX_VALUE,
-                        problem -> {
-                            throw new AssertionError(problem);
-                        });
+        Facts facts = Explained.facts(run, history, history.header(), null, List.of());
         // A wrong answer can only come from a node that answers.
         for (int i = 0; i < history.size(); i += 3) {
             HistoryEvent answer = history.event(i);
@@ -294,11 +291,14 @@ final class TrueClaimsTest {
             }
             long to = answer.timeNanos();
             long from = Math.max(0, to - 700_000_000);
-            Failure.Context context =
-                    new Failure(Rules.NONE, "", answer.node(), from, to)
-                            .context(run, lanes, history);
-            truth.check(context.situation(), from / 1e9, to / 1e9);
-            context.surroundings().forEach(words -> truth.check(words, from / 1e9, to / 1e9));
+            truth.check(
+                    Situation.of(facts.roles(), facts.faults(), answer.node(), to),
+                    from / 1e9,
+                    to / 1e9);
+            FaultSpan ending = facts.ending(answer.node(), from, to);
+            truth.check(ending == null ? "" : ending.words() + ".", from / 1e9, to / 1e9);
+            Surroundings.of(facts, new Failure(Rules.NONE, "", answer.node(), from, to, List.of()))
+                    .forEach(words -> truth.check(words, from / 1e9, to / 1e9));
         }
     }
 }

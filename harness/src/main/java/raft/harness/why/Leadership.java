@@ -1,13 +1,12 @@
-package raft.harness.report;
+package raft.harness.why;
 
 import org.jspecify.annotations.Nullable;
-
-import raft.harness.report.NodeLane.Role;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * A period in which a node acted as the leader, as far as that was known at one moment of a run.
@@ -21,12 +20,12 @@ record Leadership(String node, Role began, @Nullable Role ended, @Nullable Role 
     /**
      * Returns the leaderships that had begun by {@code micros}, in the order of terms, then times.
      */
-    static List<Leadership> upTo(List<NodeLane> lanes, long micros) {
+    static List<Leadership> upTo(Map<String, List<Role>> lanes, long micros) {
         List<Leadership> all = new ArrayList<>();
-        for (NodeLane lane : lanes) {
+        for (var lane : lanes.entrySet()) {
             Role began = null;
             Role silent = null;
-            for (Role role : lane.roles()) {
+            for (Role role : lane.getValue()) {
                 if (role.micros() > micros) {
                     break;
                 }
@@ -41,13 +40,13 @@ record Leadership(String node, Role began, @Nullable Role ended, @Nullable Role 
                                 && role.term() == began.term()
                                 && (role.term() > 0 || silent == null);
                 if (began != null && !same) {
-                    all.add(new Leadership(lane.id(), began, role, silent));
+                    all.add(new Leadership(lane.getKey(), began, role, silent));
                 }
                 began = same ? began : role.isLeader() ? role : null;
                 silent = null;
             }
             if (began != null) {
-                all.add(new Leadership(lane.id(), began, null, silent));
+                all.add(new Leadership(lane.getKey(), began, null, silent));
             }
         }
         all.sort(
@@ -59,7 +58,7 @@ record Leadership(String node, Role began, @Nullable Role ended, @Nullable Role 
     /**
      * Describes the leaders in a part of a run, one sentence each. There can be several at once.
      */
-    static List<String> between(List<NodeLane> lanes, long fromMicros, long toMicros) {
+    static List<String> between(Map<String, List<Role>> lanes, long fromMicros, long toMicros) {
         List<String> words =
                 upTo(lanes, toMicros).stream()
                         .filter(one -> one.isCurrent() || one.lastMicros() >= fromMicros)

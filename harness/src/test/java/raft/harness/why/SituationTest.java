@@ -1,21 +1,23 @@
-package raft.harness.report;
+package raft.harness.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 final class SituationTest {
-    private static final List<NodeLane> NODES =
-            List.of(
-                    node("n1", new NodeLane.Role(1_000_000, "leader", 1, false)),
-                    node("n2", new NodeLane.Role(3_000_000, "leader", 2, false)),
-                    node("n3", new NodeLane.Role(0, "follower", 1, false)));
-
-    private static NodeLane node(String id, NodeLane.Role... roles) {
-        return new NodeLane(id, List.of(roles), new NearFailure<>(0, 1), List.of(), List.of());
-    }
+    private static final Map<String, List<Role>> NODES =
+            new TreeMap<>(
+                    Map.of(
+                            "n1",
+                            List.of(new Role(1_000_000, "leader", 1, false)),
+                            "n2",
+                            List.of(new Role(3_000_000, "leader", 2, false)),
+                            "n3",
+                            List.of(new Role(0, "follower", 1, false))));
 
     private static FaultSpan fault(String action, double fromSeconds, double toSeconds) {
         long from = (long) (fromSeconds * 1e9);
@@ -58,14 +60,13 @@ final class SituationTest {
 
     @Test
     void leaderThatSteppedDownIsNoLeader() {
-        NodeLane stepsDown =
-                node(
-                        "n1",
-                        new NodeLane.Role(1_805_000, "leader", 2, false),
-                        new NodeLane.Role(2_437_000, "follower", 3, false));
-        assertThat(Situation.of(List.of(stepsDown), List.of(), "n3", 2_767_000_000L))
+        List<Role> stepsDown =
+                List.of(
+                        new Role(1_805_000, "leader", 2, false),
+                        new Role(2_437_000, "follower", 3, false));
+        assertThat(Situation.of(Map.of("n1", stepsDown), List.of(), "n3", 2_767_000_000L))
                 .isEqualTo("No node was the leader. n1 had led term 2 until 330 ms earlier.");
-        assertThat(Situation.of(List.of(stepsDown), List.of(), "n1", 2_437_000_000L))
+        assertThat(Situation.of(Map.of("n1", stepsDown), List.of(), "n1", 2_437_000_000L))
                 .isEqualTo("No node was the leader. n1 had led term 2 until that moment.");
     }
 

@@ -1,4 +1,4 @@
-package raft.harness.report;
+package raft.harness.why;
 
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 /**
  * A fault from its injection to its end, as recorded in the history. Times are nanoseconds since
@@ -39,6 +40,9 @@ public record FaultSpan(
         boolean healed,
         List<String> healEvidence,
         boolean missedLeader) {
+    /** A node may still act for this long after a fault was asked to end it. */
+    private static final long LAG_NANOS = 100_000_000;
+
     public FaultSpan {
         evidence = List.copyOf(evidence);
         healEvidence = List.copyOf(healEvidence);
@@ -47,6 +51,54 @@ public record FaultSpan(
     /** Returns what the fault does to nodes and links. */
     FaultEffect effect() {
         return RecordedAction.effect(action);
+    }
+
+    boolean isPowerLoss() {
+        return effect().sort() == FaultEffect.Sort.POWER_LOSS;
+    }
+
+    /** Returns whether this fault ended a node that was alive at two moments, between these. */
+    boolean restarts(String node, long fromNanos, long toNanos) {
+        FaultEffect effect = effect();
+        if (!tookEffect(toNanos) || !effect.nodes().contains(node)) {
+            return false;
+        }
+        return switch (effect.sort()) {
+            case KILL, STOP, POWER_LOSS ->
+                    activeUntil(toNanos) > fromNanos
+                            && !isHealedAt(fromNanos)
+                            && askedNanos > fromNanos - LAG_NANOS;
+            case RESTART -> askedNanos > fromNanos;
+            case CUT, PAUSE, OTHER -> false;
+        };
+    }
+
+    /** Returns whether the fault was proven to be active from one moment to another. */
+    boolean lasts(long fromNanos, long toNanos) {
+        return tookEffect(fromNanos) && activeUntil(toNanos) == toNanos;
+    }
+
+    /** Returns whether the fault lets no request and answer pass between two nodes. */
+    boolean separates(String one, String other) {
+        FaultEffect effect = effect();
+        return effect.cuts(one, other) || effect.cuts(other, one);
+    }
+
+    /** Says how a fault that {@link #restarts} nodes ended them. */
+    String words() {
+        FaultEffect effect = effect();
+        String verb =
+                switch (effect.sort()) {
+                    case POWER_LOSS -> "cut the power of";
+                    case RESTART -> "begun to restart";
+                    default -> effect.holds(effect.nodes().getFirst());
+                };
+        return "At %s, %s had %s %s"
+                .formatted(
+                        Words.time(askedNanos),
+                        kind(),
+                        verb,
+                        Words.list(new TreeSet<>(effect.nodes())));
     }
 
     /** Returns whether the fault was proven to be active. */

@@ -1,12 +1,12 @@
-package raft.harness.report;
+package raft.harness.why;
 
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.FaultEffect;
 
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
+import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -23,32 +23,27 @@ final class Situation {
     private final List<String> nodes;
 
     /** The node's latest role, or null if none is known. */
-    private final NodeLane.@Nullable Role ownRole;
+    private final @Nullable Role ownRole;
 
     /** Whether every node reports each change of its role. */
     private final boolean complete;
 
-    private Situation(List<NodeLane> lanes, List<FaultSpan> faults, String node, long nanos) {
+    private Situation(
+            Map<String, List<Role>> lanes, List<FaultSpan> faults, String node, long nanos) {
         this.node = node;
         this.nanos = nanos;
         this.faults = faults;
-        nodes = lanes.stream().map(NodeLane::id).toList();
+        nodes = List.copyOf(lanes.keySet());
         leaderships = Leadership.upTo(lanes, nanos / 1000);
-        ownRole =
-                lanes.stream()
-                        .filter(lane -> lane.id().equals(node))
-                        .map(this::latestRole)
-                        .filter(Objects::nonNull)
-                        .findFirst()
-                        .orElse(null);
+        ownRole = latestRole(lanes.getOrDefault(node, List.of()));
         complete =
-                lanes.stream()
+                lanes.values().stream()
                         .map(this::latestRole)
                         .allMatch(role -> role != null && !role.sampled());
     }
 
-    private NodeLane.@Nullable Role latestRole(NodeLane lane) {
-        return lane.roles().reversed().stream()
+    private @Nullable Role latestRole(List<Role> roles) {
+        return roles.reversed().stream()
                 .filter(role -> role.micros() <= nanos / 1000)
                 .findFirst()
                 .orElse(null);
@@ -60,7 +55,8 @@ final class Situation {
      * @return "" if the run recorded no leader up to {@code nanos} and no fault that hindered the
      *     node
      */
-    static String of(List<NodeLane> lanes, List<FaultSpan> faults, String node, long nanos) {
+    static String of(
+            Map<String, List<Role>> lanes, List<FaultSpan> faults, String node, long nanos) {
         return new Situation(lanes, faults, node, nanos).words();
     }
 
@@ -77,11 +73,7 @@ final class Situation {
             }
         }
         String hindrance = hindrance(fault -> !fault.isHealedAt(nanos));
-        return hindrance.isEmpty() ? roles : (roles + " " + capital(hindrance) + ".").strip();
-    }
-
-    private static String capital(String words) {
-        return words.substring(0, 1).toUpperCase(Locale.ROOT) + words.substring(1);
+        return hindrance.isEmpty() ? roles : (roles + " " + Words.capital(hindrance) + ".").strip();
     }
 
     /** Returns the leadership that the node still held in its own view, or null. */
@@ -157,7 +149,7 @@ final class Situation {
                     + " had led term "
                     + newest.term()
                     + " until "
-                    + (ago < 1_000_000 ? "that moment." : duration(ago) + " earlier.");
+                    + (ago < 1_000_000 ? "that moment." : Words.duration(ago) + " earlier.");
         }
         String own =
                 ownRole == null
@@ -203,7 +195,8 @@ final class Situation {
 
     private String since(Leadership one) {
         long lasted = nanos - one.began().micros() * 1000;
-        return (one.began().sampled() && lasted >= 1_000_000 ? "at least " : "") + duration(lasted);
+        return (one.began().sampled() && lasted >= 1_000_000 ? "at least " : "")
+                + Words.duration(lasted);
     }
 
     /** Returns whether a fault kept the news of a successor's election from the node. */
@@ -225,12 +218,15 @@ final class Situation {
             FaultEffect effect = fault.effect();
             List<String> unheard = others(other -> effect.cuts(other, node));
             List<String> unreached = others(other -> effect.cuts(node, other));
-            String lasted = " for " + duration(fault.activeUntil(nanos) - fault.askedNanos());
+            String lasted = " for " + Words.duration(fault.activeUntil(nanos) - fault.askedNanos());
             if (!unheard.isEmpty()) {
                 return fault.kind()
                         + (unheard.equals(unreached)
-                                ? " had cut " + node + " off from " + list(unheard)
-                                : " had dropped all messages from " + list(unheard) + " to " + node)
+                                ? " had cut " + node + " off from " + Words.list(unheard)
+                                : " had dropped all messages from "
+                                        + Words.list(unheard)
+                                        + " to "
+                                        + node)
                         + lasted;
             }
             if (!unreached.isEmpty()) {
@@ -238,7 +234,7 @@ final class Situation {
                         + " had dropped all messages from "
                         + node
                         + " to "
-                        + list(unreached)
+                        + Words.list(unreached)
                         + lasted;
             }
             if (!effect.holds(node).isEmpty()) {
@@ -246,9 +242,9 @@ final class Situation {
                         + " had "
                         + effect.holds(node)
                         + " "
-                        + node
+                        + Words.list(new TreeSet<>(effect.nodes()))
                         + " "
-                        + duration(nanos - fault.askedNanos())
+                        + Words.duration(nanos - fault.askedNanos())
                         + " earlier";
             }
         }
@@ -257,22 +253,5 @@ final class Situation {
 
     private List<String> others(Predicate<String> which) {
         return nodes.stream().filter(other -> !other.equals(node)).filter(which).toList();
-    }
-
-    /** Joins names, for example "n1, n2 and n3". */
-    static String list(List<String> names) {
-        int last = names.size() - 1;
-        return last < 1
-                ? String.join("", names)
-                : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
-    }
-
-    static String duration(long nanos) {
-        if (nanos < 1_000_000) {
-            return "less than 1 ms";
-        }
-        return nanos < 1_000_000_000
-                ? Math.round(nanos / 1e6) + " ms"
-                : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
     }
 }

@@ -1,4 +1,4 @@
-package raft.harness.report;
+package raft.harness.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -169,13 +169,23 @@ final class TrueRecord {
                 cause + "dropped all messages from (.*) to (.*) for TIME\\.",
                 m -> cuts(m.group(1), m.group(2), m.group(3), seconds(m.group(4)), now));
         claims.put(
-                cause + "(?:paused|killed|stopped) NODE TIME earlier\\.",
+                cause + "(?:paused|killed|stopped) (n\\d(?:(?:,| and) n\\d)*) TIME earlier\\.",
                 m ->
                         any(
                                 m.group(1),
                                 span ->
                                         same(span.from, now - seconds(m.group(3)))
-                                                && holds(span, m.group(2))));
+                                                && holdsAll(span, m.group(2))));
+        claims.put(
+                "At TIME, ([\\w-]+) had (?:killed|stopped|begun to restart) (.*)\\.",
+                m ->
+                        any(
+                                m.group(2),
+                                span ->
+                                        same(span.from, seconds(m.group(1)))
+                                                && span.from <= now + slack
+                                                && span.to >= from - slack
+                                                && holdsAll(span, m.group(3))));
         claims.put(
                 "([\\w-]+) had been active since TIME: .*",
                 m ->
@@ -251,6 +261,10 @@ final class TrueRecord {
         return faults.values().stream()
                 .anyMatch(
                         span -> span.from <= at + slack && span.to >= at - 1 && holds(span, node));
+    }
+
+    private static boolean holdsAll(Span span, String nodes) {
+        return Set.of(nodes.split(", | and ")).stream().allMatch(node -> holds(span, node));
     }
 
     private static boolean holds(Span span, String node) {

@@ -1,0 +1,111 @@
+package raft.harness.messages;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Gist;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Puts what the lab has read in a message into the form that a run records. */
+final class Gists {
+    private static final int KNOWN_MAX = 200_000;
+    private static final int ENTRY_CHARS_MAX = 200;
+    private static final int ENTRY_DEPTH_MAX = 6;
+
+    private record Place(long index, long term) {}
+
+    private final Reading reading;
+    private final Calibration calibration;
+    private final Set<Place> knownEntries = new HashSet<>();
+    private final Set<List<String>> knownNames = new HashSet<>();
+
+    Gists(Reading reading, Calibration calibration) {
+        this.reading = reading;
+        this.calibration = calibration;
+    }
+
+    /** Call it once for each message, after the rules have seen it. */
+    Gist of(Said said) {
+        Said request = said.request != null ? said.request : said.paired;
+        boolean asks = said.kind == Kind.VOTE_REQUEST;
+        return new Gist(
+                said.seenAt,
+                Gist.Kind.valueOf(said.kind.name()),
+                known(said.term),
+                known(asks ? said.lastIndex : said.isAppend() ? said.prevIndex : said.match),
+                known(asks ? said.lastTerm : said.prevTerm),
+                Arrays.stream(said.entryTerms).mapToObj(term -> Math.max(0, term)).toList(),
+                said.commit == Said.NONE ? null : calibration.committedIndex(said),
+                said.yes,
+                request == null ? null : request.seenAt,
+                Stream.of(Aspect.LOGS, Aspect.COMPLETE, Aspect.MEMBERS, Aspect.MEMORY)
+                        .allMatch(reading::isOn),
+                newEntries(said),
+                newNames(said));
+    }
+
+    private static @Nullable Long known(long number) {
+        return number == Said.NONE ? null : number;
+    }
+
+    private Map<Long, String> newEntries(Said append) {
+        Map<Long, String> entries = new TreeMap<>();
+        if (knownEntries.size() > KNOWN_MAX) {
+            knownEntries.clear();
+        }
+        for (int i = 0; append.hasEntries() && i < append.entryTerms.length; i++) {
+            long index = append.prevIndex + 1 + i;
+            if (knownEntries.add(new Place(index, append.entryTerms[i]))) {
+                String text = content(append.entries.get(i), 0);
+                entries.put(index, text.substring(0, Math.min(text.length(), ENTRY_CHARS_MAX)));
+            }
+        }
+        return entries;
+    }
+
+    /** Returns the values in an entry, without its term and its index. */
+    private static String content(JsonNode value, int depth) {
+        if (!value.isContainer() || depth == ENTRY_DEPTH_MAX) {
+            return value.isNull() ? "" : value.asString("");
+        }
+        Stream<JsonNode> parts =
+                value.isArray()
+                        ? value.valueStream()
+                        : value.propertyStream()
+                                .filter(field -> depth > 0 || !isPlace(field.getKey()))
+                                .map(Map.Entry::getValue);
+        return parts.map(part -> content(part, depth + 1))
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining(" "));
+    }
+
+    private static boolean isPlace(String field) {
+        String plain = Fields.plain(field);
+        return plain.endsWith("index") || Name.ENTRY_TERM.usual.matcher(plain).matches();
+    }
+
+    private Map<String, List<String>> newNames(Said said) {
+        Map<String, List<String>> names = new TreeMap<>();
+        if (said.isOfRaft() && knownNames.size() < KNOWN_MAX) {
+            said.spellings.forEach((name, own) -> learn(name.word, own, names));
+            learn(said.kind.word, said.type.isEmpty() ? said.label : said.type, names);
+        }
+        return names;
+    }
+
+    private void learn(String word, String own, Map<String, List<String>> names) {
+        if (!own.isEmpty() && knownNames.add(List.of(word, own))) {
+            names.computeIfAbsent(word, _ -> new ArrayList<>()).add(own);
+        }
+    }
+}

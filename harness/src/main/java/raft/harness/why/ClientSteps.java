@@ -1,0 +1,311 @@
+package raft.harness.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.WrongAnswer;
+import raft.checker.WrongAnswer.Call;
+import raft.checker.history.HistoryEvent;
+import raft.harness.cluster.Gist.Kind;
+import raft.harness.judge.Rules;
+import raft.harness.why.Logs.Deed;
+import raft.harness.why.Logs.Event;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Goes from a client's wrong answer to the step behind it, if no judge has found a broken rule. */
+final class ClientSteps {
+    private final Evidence evidence;
+    private final Facts facts;
+    private final Logs logs;
+    private final Writes writes;
+
+    /** The operation with the wrong answer. */
+    private final Call answer;
+
+    private final String node;
+    private final long nanos;
+
+    /** Null if the history does not show which write the answer lacks. */
+    private final @Nullable WrongAnswer wrong;
+
+    ClientSteps(Evidence evidence, Call answer, @Nullable WrongAnswer wrong) {
+        this.evidence = evidence;
+        this.facts = evidence.facts();
+        this.logs = evidence.logs();
+        this.writes = evidence.writes();
+        this.answer = answer;
+        this.node = answer.node();
+        this.nanos = answer.end().timeNanos();
+        this.wrong = wrong;
+    }
+
+    /** Tries the suspects in the order of how much the facts prove. Returns null if none fits. */
+    @Nullable Step find() {
+
+        return Stream.<Supplier<@Nullable Step>>of(
+                        this::refusedWrite,
+                        this::uncommittedWrite,
+                        this::repeatedWrite,
+                        new LogSteps(evidence, nanos)::find,
+                        this::isolatedWrite,
+                        this::forgottenWrite,
+                        this::answeredAfterDeposition,
+                        this::unconfirmedRead,
+                        () -> new AppendSteps(evidence, nanos).ofFollower(node),
+                        this::unappliedWrite,
+                        this::localRead)
+                .map(Supplier::get)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable Call write() {
+        return wrong == null ? null : wrong.write();
+    }
+
+    private @Nullable Entry entry() {
+        Call write = write();
+        List<Entry> entries = write == null ? List.of() : writes.entriesOf(write.invocation());
+        return entries.isEmpty() ? null : entries.getFirst();
+    }
+
+    private @Nullable Step refusedWrite() {
+        Call write = write();
+        if (wrong == null
+                || write == null
+                || wrong.kind() != WrongAnswer.Kind.FAILED_WRITE
+                || write.node().isEmpty()) {
+            return null;
+        }
+        String error = write.end().error();
+        String words =
+                "The client recorded that %s refused %s%s."
+                        .formatted(
+                                write.node(),
+                                Writes.words(write),
+                                error == null ? "" : " (" + Words.harmless(error) + ")");
+        return Step.likely(
+                        write.node(),
+                        write.end().timeNanos(),
+                        Rules.REFUSED_MEANS_NEVER,
+                        words,
+                        Concern.REFUSE_CLIENT,
+                        Concern.ANSWER_CLIENT)
+                .proven()
+                .about(entry());
+    }
+
+    /** Returns the first write on the key that was acknowledged, but never got into the log. */
+    private @Nullable Step uncommittedWrite() {
+        for (Call write : writes.acknowledged()) {
+            if (write.end().timeNanos() > nanos
+                    || !write.invocation().key().equals(answer.invocation().key())) {
+                continue;
+            }
+            String fate = evidence.uncommitted(write);
+            if (!fate.isEmpty()) {
+                List<Entry> entries = writes.entriesOf(write.invocation());
+                return acknowledged(write, fate)
+                        .about(entries.isEmpty() ? null : entries.getFirst());
+            }
+        }
+        return null;
+    }
+
+    private Step acknowledged(Call write, String although) {
+        String words =
+                "%s acknowledged %s, but %s."
+                        .formatted(write.node(), Writes.words(write), although);
+        boolean hasCommitted =
+                writes.entriesOf(write.invocation()).stream()
+                        .anyMatch(
+                                entry ->
+                                        logs.first(
+                                                        entry,
+                                                        event ->
+                                                                event.deed() == Deed.COMMITS
+                                                                        && event.node()
+                                                                                .equals(
+                                                                                        write
+                                                                                                .node()))
+                                                != null);
+        long at = write.end().timeNanos();
+        return hasCommitted
+                ? Step.likely(
+                        write.node(),
+                        at,
+                        Rules.COMMITTED_ON_MAJORITY,
+                        words,
+                        Concern.COMMIT,
+                        Concern.APPEND_ANSWER)
+                : Step.likely(
+                        write.node(),
+                        at,
+                        Rules.ANSWERS_AFTER_COMMIT,
+                        words,
+                        Concern.ANSWER_CLIENT,
+                        Concern.COMMIT);
+    }
+
+    private @Nullable Step repeatedWrite() {
+        Entry second = wrong == null ? null : evidence.cameBack(wrong);
+        if (second == null) {
+            return null;
+        }
+        String words =
+                "The log has that write a second time, as %s, and %s applied it."
+                        .formatted(second, node);
+        return Step.likely(node, nanos, Rules.ONCE, words, Concern.APPLY).about(second);
+    }
+
+    private @Nullable Step isolatedWrite() {
+        Call write = write();
+        return write != null && evidence.wasIsolated(write)
+                ? acknowledged(write, "could not reach a majority").about(entry())
+                : null;
+    }
+
+    private @Nullable Step forgottenWrite() {
+        Call write = write();
+        if (wrong == null || write == null || wrong.kind() != WrongAnswer.Kind.LOST_WRITE) {
+            return null;
+        }
+        FaultSpan ending = evidence.wipedOut(write, answer);
+        Entry entry = entry();
+        if (ending == null || (entry != null && logs.has(node, entry, nanos))) {
+            return null;
+        }
+        Concern first = ending.isPowerLoss() ? Concern.UNSYNCED : Concern.LOAD;
+        return Step.likely(
+                        node,
+                        nanos,
+                        Rules.PERSISTENT_STATE,
+                        node + " lacked the write after a restart.",
+                        first,
+                        Concern.SAVE,
+                        Concern.FRESH_STATE)
+                .about(entry)
+                .after(ending);
+    }
+
+    /** A request that waited for its entry got the result of the entry that replaced it. */
+    private @Nullable Step answeredAfterDeposition() {
+        long began = answer.invocation().timeNanos();
+        Role then = facts.role(node, began);
+        if (then == null || !then.isLeader() || then.sampled()) {
+            return null;
+        }
+        Exchanges.Exchange accepted =
+                evidence.messages().accepted().stream()
+                        .filter(
+                                one ->
+                                        one.answer().from().equals(node)
+                                                && one.request().term() > then.term())
+                        .filter(
+                                one ->
+                                        one.request().arrivedNanos() > began
+                                                && one.request().arrivedNanos() <= nanos)
+                        .reduce((_, last) -> last)
+                        .orElse(null);
+        if (accepted == null) {
+            return null;
+        }
+        String words =
+                "%s took the request as the leader of term %d, and answered it after an append of %s, the leader of term %d."
+                        .formatted(
+                                node,
+                                then.term(),
+                                accepted.request().from(),
+                                accepted.request().term());
+        return Step.likely(node, nanos, Rules.ANSWERS_AFTER_COMMIT, words, Concern.ANSWER_CLIENT)
+                .shownBy(List.of(accepted.request()));
+    }
+
+    /** A leader has answered although it was deposed, or before it knew what is committed. */
+    private @Nullable Step unconfirmedRead() {
+        Role role = facts.role(node, nanos);
+        if (!answer.isRead() || role == null || !role.isLeader()) {
+            return null;
+        }
+        if (evidence.isOutOfTouch(answer)) {
+            return read(node + " answered the read as if it were still the leader.")
+                    .shownBy(lastConfirmation());
+        }
+        boolean hasCommitted =
+                logs.events()
+                        .anyMatch(
+                                event ->
+                                        event.deed() == Deed.COMMITS
+                                                && event.node().equals(node)
+                                                && event.entry().term() == role.term()
+                                                && event.nanos()
+                                                        <= answer.invocation().timeNanos());
+        return hasCommitted || logs.events().findAny().isEmpty() || knewOfCommit()
+                ? null
+                : read(
+                        "%s got the read before it had shown the commit of any entry of its term %d. Until then, a leader may lag behind."
+                                .formatted(node, role.term()));
+    }
+
+    private List<Sent> lastConfirmation() {
+        return Stream.ofNullable(
+                        evidence.messages()
+                                .lastReceived(node, nanos, sent -> sent.is(Kind.APPEND_ANSWER)))
+                .toList();
+    }
+
+    /** Returns whether the node had committed the write in its present life, before the request. */
+    private boolean knewOfCommit() {
+        Entry entry = entry();
+        Event commit =
+                entry == null
+                        ? null
+                        : logs.first(
+                                entry,
+                                event -> event.deed() == Deed.COMMITS && event.node().equals(node));
+        return commit != null
+                && commit.nanos() < answer.invocation().timeNanos()
+                && !facts.restarted(node, commit.nanos(), nanos);
+    }
+
+    private @Nullable Step unappliedWrite() {
+        Entry entry = entry();
+        if (entry == null || !knewOfCommit()) {
+            return null;
+        }
+        String words =
+                "%s had committed the write as %s, but its answer lacks the effect."
+                        .formatted(node, entry);
+        return Step.likely(node, nanos, Rules.APPLY, words, Concern.APPLY, Concern.READ)
+                .about(entry);
+    }
+
+    private @Nullable Step localRead() {
+        Role role = facts.role(node, nanos);
+        if (role == null || role.role().isEmpty() || role.isSilence()) {
+            return null;
+        }
+        if (!role.isLeader() && answer.isRead() && write() != null) {
+            return read(node + " answered the read itself.");
+        }
+        HistoryEvent call = answer.invocation();
+        return role.isLeader() && logs.events().findAny().isPresent()
+                ? Step.likely(
+                        node,
+                        nanos,
+                        Rules.ANSWERS,
+                        "%s gave the wrong answer to this %s, and the logs show no cause."
+                                .formatted(node, call.f()),
+                        Concern.APPLY,
+                        Concern.READ)
+                : null;
+    }
+
+    private Step read(String words) {
+        return Step.likely(node, nanos, Rules.READS, words, Concern.READ).about(entry());
+    }
+}

@@ -1,0 +1,270 @@
+package raft.harness.why;
+
+import static raft.harness.why.Clue.compares;
+import static raft.harness.why.Clue.function;
+import static raft.harness.why.Clue.line;
+import static raft.harness.why.Clue.sets;
+
+import java.util.List;
+
+/**
+ * A part of every Raft, and how to recognise it in source code of any language. A line with the
+ * first clue is a candidate. The other clues count if they are near it, in the same function.
+ */
+enum Concern {
+    START_ELECTION(
+            "starts an election",
+            6,
+            line(4, Clue.NEXT_TERM),
+            line(2, "candidate"),
+            line(2, "<requestVote>|requestvote|voterequest"),
+            line(1, "timeout|timer|deadline")),
+    /** A candidate must note its vote for itself. */
+    UNRECORDED_VOTE(
+            "starts an election, and does not seem to note its own vote",
+            6,
+            line(4, Clue.NEXT_TERM),
+            line(2, "candidate"),
+            sets(-4, "<vote>", "(?!.*(?:<nothing>))")),
+    HANDLE_VOTE(
+            "handles a request for a vote",
+            6,
+            compares(4, "[\"'](?:request)?vote(?:request)?[\"']|<requestVote>"),
+            line(2, "<term>.* [<>]=? .*<term>"),
+            line(1, "follower")),
+    COMPARE_LOGS(
+            "compares a candidate's log",
+            6,
+            compares(5, "<lastLogTerm>|<lastLogIndex>"),
+            sets(3, "<vote>", ""),
+            line(1, "<voteGranted>"),
+            function(2, "vote|uptodate|fresh|logok"),
+            line(-3, "<prevLogTerm>")),
+    GRANT_VOTE(
+            "grants a vote",
+            6,
+            sets(4, "<vote>", "(?!.*(?:<nothing>|\"\"|\\+ *1))"),
+            compares(3, "<lastLogTerm>|<lastLogIndex>"),
+            compares(2, "<vote>"),
+            line(1, "<voteGranted>"),
+            function(1, "vote")),
+    /** Only a new term may clear the vote. */
+    CLEAR_VOTE(
+            "clears the vote, perhaps in the same term",
+            5,
+            sets(5, "<vote>", ".*(?:<nothing>|\"\")"),
+            sets(-3, "<term>", ""),
+            function(-5, "init|new|constructor|load|recover"),
+            line(1, "follower")),
+    COUNT_VOTES(
+            "counts votes",
+            6,
+            line(3, "\\b(?:if|elif|case|when)\\b.*(?:<voteGranted>|<voteAnswer>|votes)"),
+            line(
+                    3,
+                    "votes?(?:count|received|granted)?s?\\b *(?:\\+="
+                            + " *1|\\+\\+|\\.(?:add|append|push|increment)|\\[.*\\] *=)|countvote"),
+            line(2, "<voteGranted>"),
+            line(2, "candidate"),
+            line(1, Clue.MAJORITY),
+            compares(-3, "<lastLogTerm>")),
+    ADOPT_TERM(
+            "takes over a higher term",
+            7,
+            sets(4, "<term>", "(?!.*\\+ *1)(?! *0\\b)"),
+            line(4, "<term>.* [<>]=? .*<term>"),
+            line(1, "follower"),
+            sets(1, "<vote>", ""),
+            sets(1, "\\.<term>|currentterm", "")),
+    /** A leader must step down when it takes over a term. */
+    KEPT_ROLE(
+            "takes over a higher term, and does not seem to step down",
+            8,
+            sets(4, "\\.<term>|currentterm", "(?!.*\\+ *1)(?! *0\\b)"),
+            line(4, "<term>.* [<>]=? .*<term>"),
+            line(-4, "follower|stepdown")),
+    BECOME_LEADER(
+            "becomes the leader",
+            7,
+            sets(4, "role|state|status", ".*leader"),
+            sets(3, "<next>", ""),
+            function(3, "becomeleader")),
+    /** A new leader must forget what it knew about its followers. */
+    KEPT_MATCH(
+            "becomes the leader, and keeps the old match indexes",
+            7,
+            sets(4, "role|state|status", ".*leader"),
+            sets(3, "<next>", ""),
+            sets(-4, "<match>", ".*(?:\\b0\\b|-1|make|new|\\{\\}|\\[\\])"),
+            line(-4, "<match>.*(?:clear|fill)|(?:clear|fill).*<match>")),
+    GUESSED_MATCH(
+            "takes a match index from the leader's log",
+            7,
+            sets(
+                    5,
+                    "<match>",
+                    ".*(?:len\\([\\w.]*<log>\\)|<log>\\.(?:size|length|len)|last(?:log)?index)"),
+            line(2, "<success>")),
+    SEND_APPEND(
+            "sends appends",
+            7,
+            line(3, "<prevLogIndex>[\"']? *(?::|=(?!=)|\\()|<appendEntries>"),
+            line(3, "<next>"),
+            line(2, "<leaderCommit>"),
+            line(1, "<entries>"),
+            compares(-4, "<prevLogTerm>"),
+            sets(-1, "<match>", "")),
+    MATCH_CHECK(
+            "checks the previous entry of an append",
+            6,
+            line(2, "<prevLogTerm>|<prevLogIndex>"),
+            compares(4, "<prevLogTerm>|<prevLogIndex>"),
+            line(2, "<entries>"),
+            line(2, "<leaderCommit>"),
+            line(1, "follower"),
+            line(-4, "<next>")),
+    TRUNCATE(
+            "removes entries of a follower",
+            7,
+            line(
+                    4,
+                    "\\bdel .*<log>|<log>\\[[^\\]]*:[^\\]]*\\] *=(?!=)|<log> *="
+                        + " *.*<log>(?:\\[:|\\.slice)|truncate|sublist|splice|deleteentries|<log>\\.(?:remove|pop|drain|erase|resize)|\\bsave\\(.+,"),
+            line(3, "<prevLogTerm>|<prevLogIndex>"),
+            line(2, "<entries>"),
+            line(2, "<leaderCommit>"),
+            line(-4, "<next>")),
+    FOLLOWER_COMMIT(
+            "takes over the leader's commit index",
+            7,
+            line(4, "min\\(.*<leaderCommit>|<commit>.*= .*<leaderCommit>|apply\\(.*<leaderCommit>"),
+            line(3, "<prevLogTerm>|<prevLogIndex>"),
+            line(2, "<entries>"),
+            line(-4, "<next>")),
+    APPEND_ANSWER(
+            "handles the answer to an append",
+            6,
+            sets(4, "<match>", "(?! *(?:0\\b|-1|make|new|\\{|\\[))(?!.*: 0)"),
+            line(2, "<success>"),
+            sets(2, "<next>", ""),
+            line(-2, "= .*leader[\"']?;?$")),
+    COMMIT(
+            "decides what is committed",
+            7,
+            line(4, Clue.MAJORITY),
+            line(3, "<match>"),
+            line(3, "<commit>(?: *=(?!=)|\\(|\\.set)|apply\\(|setcommit"),
+            compares(1, "<term>"),
+            function(2, "commit|advance"),
+            line(-3, "votes")),
+    APPLY(
+            "applies entries to the store",
+            5,
+            line(3, "[\"'](?:cas|set|put|write)[\"']"),
+            function(4, "apply|exec"),
+            line(1, "applied"),
+            line(1, "\\] *=(?!=)|\\.put\\(")),
+    ANSWER_CLIENT(
+            "answers a waiting client",
+            6,
+            line(
+                    4,
+                    "waiting|waiters?|pending|results\\b|futures?\\b|callbacks?\\b|notif(?:y|ier)ch"),
+            line(2, "applied|<commit>"),
+            line(2, "result|reply|respon|answer|complete|resolve|<-"),
+            function(2, "apply|commit"),
+            line(1, "client")),
+    REFUSE_CLIENT(
+            "refuses a client",
+            6,
+            line(4, "not ?(?:the )?leader|wrongleader|lost ?leader"),
+            line(3, "waiting|waiters?|pending|wait\\w*\\(|futures?\\b|callbacks?\\b"),
+            line(2, "applied|follower"),
+            function(-2, "read|get")),
+    READ(
+            "serves reads",
+            6,
+            line(2, "[\"'/](?:read|get)\\b|readindex|\\.get\\(\\w*key|\\[\\w*key\\]"),
+            line(2, "\\b(?:if|elif|case)\\b.*[\"'/](?:read|get) ?[\"']"),
+            function(
+                    4,
+                    "^(?:handle|on|do|client|serve|linearizable)?(?:read|get|query|lookup)(?:s|value|key|index|handler|request)?$"),
+            line(2, "leader"),
+            line(1, "readindex|lease|confirm|\\breads\\b"),
+            line(1, "(?:values|data|store|state|kv|db|map)\\w*(?:\\.get\\(|\\[)")),
+    SNAPSHOT(
+            "makes or installs a snapshot",
+            6,
+            line(3, "snapshot"),
+            function(3, "snapshot"),
+            line(1, "applied")),
+    UNSAVED_VOTE(
+            "grants a vote, and does not seem to save it",
+            7,
+            sets(4, "<vote>", "(?!.*(?:<nothing>|\"\"|\\+ *1))"),
+            compares(3, "<lastLogTerm>|<lastLogIndex>"),
+            compares(2, "<vote>"),
+            line(-4, Clue.SAVES)),
+    UNSAVED_TERM(
+            "takes over a term, and does not seem to save it",
+            7,
+            sets(4, "<term>", "(?!.*\\+ *1)(?! *0\\b)"),
+            line(4, "<term>.* [<>]=? .*<term>"),
+            line(-4, Clue.SAVES)),
+    UNSAVED_ENTRIES(
+            "takes entries, and does not seem to save them",
+            7,
+            line(
+                    4,
+                    "<log>(?:\\.(?:append|extend|add|push)\\w*\\(|\\[[^\\]]*:\\] *=| *\\+=| *="
+                            + " *append\\()"),
+            line(3, "<prevLogTerm>|<prevLogIndex>"),
+            line(-4, Clue.SAVES)),
+    UNSYNCED(
+            "writes a file, perhaps without a sync",
+            6,
+            line(3, "flush|\\.write\\w*\\(|dump\\("),
+            function(3, "save|persist|write|store|append"),
+            line(1, "file|disk|wal"),
+            line(-1, "sync\\w*\\(|force\\("),
+            line(-4, "sock|conn|http|stdout")),
+    SAVE(
+            "saves the state",
+            6,
+            line(3, "sync\\w*\\(|force\\(|flush|\\.write\\w*\\(|dump\\(|rename|replace\\("),
+            function(3, "save|persist|write|store"),
+            line(1, "<term>|<vote>"),
+            line(-4, "sock|conn|http|stdout")),
+    LOAD(
+            "restores the state after a start",
+            6,
+            line(
+                    3,
+                    "<term>[^=]*=(?!=).*(?:load|record|state|saved|read|decode|parse)|decode\\(.*<term>|loads\\(line"),
+            function(3, "load|recover|restore|replay|readpersist"),
+            line(3, "open\\(|readfile|readline|readall|readstring"),
+            line(1, "<vote>"),
+            line(1, "<log>")),
+    FRESH_STATE(
+            "begins in term 0; a restart must restore the term instead",
+            6,
+            sets(4, "<term>", " *0\\b"),
+            function(2, "init|new|constructor"),
+            line(1, "<log>"),
+            line(1, "<commit>"));
+
+    /** What the code at such a place does. */
+    final String words;
+
+    /** A place with a lower score is none of this concern. */
+    final int scoreMin;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
+    final List<Clue> clues;
+
+    Concern(String words, int scoreMin, Clue... clues) {
+        this.words = words;
+        this.scoreMin = scoreMin;
+        this.clues = List.of(clues);
+    }
+}

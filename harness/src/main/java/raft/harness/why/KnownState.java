@@ -1,0 +1,63 @@
+package raft.harness.why;
+
+import raft.harness.cluster.Gist.Kind;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Says what a node had last reported or shown in its messages, before a step. */
+final class KnownState {
+    private KnownState() {}
+
+    /** Returns "" if nothing is known. */
+    static String before(Evidence evidence, Step step) {
+        String node = step.node();
+        Facts facts = evidence.facts();
+        long began =
+                step.messages().stream()
+                        .filter(
+                                sent ->
+                                        sent.to().equals(node)
+                                                && sent.arrivedNanos() <= step.nanos() + 999_999)
+                        .mapToLong(Sent::arrivedNanos)
+                        .max()
+                        .orElse(step.nanos());
+        // Reports have whole milliseconds, so those of the step itself may look earlier.
+        long nanos = began - 1_000_000;
+        Role role = facts.role(node, nanos);
+        if (role == null || role.term() == 0 || role.role().isEmpty() || role.sampled()) {
+            return "";
+        }
+        // A refusal in a new term does not show whether its sender is a follower.
+        boolean isShown =
+                !role.role().equals("follower")
+                        || facts.coverage().reportsLog()
+                        || !evidence.messages().areUnderstood()
+                        || evidence.messages()
+                                        .lastSent(
+                                                node,
+                                                nanos,
+                                                sent -> sent.isYes() && sent.term() == role.term())
+                                != null;
+        List<String> parts =
+                new ArrayList<>(
+                        List.of((isShown ? role.role() + " in term " : "term ") + role.term()));
+        Sent vote =
+                evidence.messages()
+                        .lastSent(
+                                node,
+                                nanos,
+                                sent ->
+                                        sent.is(Kind.VOTE_ANSWER)
+                                                && sent.isYes()
+                                                && sent.term() == role.term());
+        if (vote != null) {
+            parts.add("voted for " + vote.to());
+        }
+        var last = evidence.logs().before(node, nanos).lastEntry();
+        if (last != null) {
+            parts.add("log up to " + new Entry(last.getKey(), last.getValue()));
+        }
+        return isShown || parts.size() > 1 ? String.join(", ", parts) : "";
+    }
+}

@@ -1,0 +1,136 @@
+package raft.harness.why;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.why.Diagnosis.Pointer;
+import raft.harness.why.SourceFile.Line;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Finds the places in a project that have a {@link Concern}, or that a stack trace names. */
+final class Pointers {
+    /** In a long function, only so many lines before and after a candidate belong to it. */
+    private static final int REACH = 30;
+
+    /** A line that acts comes before the line that saves. */
+    private static final int SAVING_REACH = 6;
+
+    /** A folder may hold several programs. */
+    private static final double NAMED_BONUS = 2.5;
+
+    private record Place(SourceFile file, Line line, double score) {}
+
+    private final Project project;
+    private final Map<String, Set<String>> names;
+    private final List<Path> files;
+    private final List<SourceFile> sources;
+
+    /**
+     * @param names the program's own words for each of the paper's
+     */
+    Pointers(Project project, Map<String, Set<String>> names) {
+        this.project = project;
+        this.names = names;
+        this.files = project.files();
+        this.sources = project.sources(files);
+    }
+
+    boolean hasSource() {
+        return !sources.isEmpty();
+    }
+
+    /** Returns the best place of a concern, or null if none is good enough. */
+    @Nullable Pointer of(Concern concern) {
+        List<Pattern> patterns = concern.clues.stream().map(clue -> clue.compile(names)).toList();
+        List<Place> places = new ArrayList<>();
+        for (SourceFile file : sources) {
+            for (Line line : file.lines()) {
+                if (!line.function().isEmpty()
+                        && line.number() != line.head()
+                        && patterns.getFirst().matcher(line.code()).find()) {
+                    double score = score(concern, patterns, file, line);
+                    if (score >= concern.scoreMin) {
+                        places.add(
+                                new Place(
+                                        file,
+                                        line,
+                                        score
+                                                + (project.named().contains(file.path())
+                                                        ? NAMED_BONUS
+                                                        : 0)));
+                    }
+                }
+            }
+        }
+        return places.stream()
+                .max(Comparator.comparingDouble(Place::score))
+                .map(best -> pointer(best.file, best.line, concern.words))
+                .orElse(null);
+    }
+
+    /** A clue counts a little more on the line itself, so that the best line of a function wins. */
+    private static double score(
+            Concern concern, List<Pattern> patterns, SourceFile file, Line line) {
+        double score = 0;
+        for (int i = 0; i < patterns.size(); i++) {
+            Clue clue = concern.clues.get(i);
+            Pattern pattern = patterns.get(i);
+            List<Line> near =
+                    clue.isOfSaving()
+                            ? near(file, line, 0, SAVING_REACH)
+                            : near(file, line, REACH, REACH);
+            boolean fits =
+                    clue.isOfName()
+                            ? pattern.matcher(SourceFile.plain(line.function())).find()
+                            : near.stream().anyMatch(other -> pattern.matcher(other.code()).find());
+            score += fits ? clue.weight() : 0;
+            score +=
+                    fits && clue.weight() > 0 && pattern.matcher(line.code()).find()
+                            ? clue.weight() / 100.0
+                            : 0;
+        }
+        return score;
+    }
+
+    private static List<Line> near(SourceFile file, Line line, int before, int after) {
+        return file
+                .lines()
+                .subList(
+                        Math.max(0, line.number() - 1 - before),
+                        Math.min(file.lines().size(), line.number() + after))
+                .stream()
+                .filter(other -> other.head() == line.head())
+                .toList();
+    }
+
+    /** Returns the innermost frame of a stack trace that lies in the project, or null. */
+    @Nullable Pointer of(List<Frames.Frame> frames) {
+        for (Frames.Frame frame : frames) {
+            Path path =
+                    files.stream()
+                            .filter(one -> !frame.isOfLibrary() && frame.sharedParts(one) > 0)
+                            .max(Comparator.comparingInt(frame::sharedParts))
+                            .orElse(null);
+            SourceFile file = path == null ? null : SourceFile.of(path, Project.text(path));
+            if (file != null && frame.line() <= file.lines().size()) {
+                return pointer(file, file.lines().get(frame.line() - 1), "threw the exception");
+            }
+        }
+        return null;
+    }
+
+    private Pointer pointer(SourceFile file, Line line, String reason) {
+        return new Pointer(
+                project.shown(file.path()),
+                line.number(),
+                line.function(),
+                Words.harmless(line.text()),
+                reason);
+    }
+}

@@ -1,0 +1,237 @@
+package raft.harness.why;
+
+import static raft.harness.why.Concern.ADOPT_TERM;
+import static raft.harness.why.Concern.APPEND_ANSWER;
+import static raft.harness.why.Concern.APPLY;
+import static raft.harness.why.Concern.CLEAR_VOTE;
+import static raft.harness.why.Concern.COMMIT;
+import static raft.harness.why.Concern.COUNT_VOTES;
+import static raft.harness.why.Concern.FOLLOWER_COMMIT;
+import static raft.harness.why.Concern.GRANT_VOTE;
+import static raft.harness.why.Concern.LOAD;
+import static raft.harness.why.Concern.MATCH_CHECK;
+import static raft.harness.why.Concern.SAVE;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Gist.Kind;
+import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Turns a rule that a judge found broken into a step, and decides where such mistakes are made. */
+final class RuleSteps {
+    private static final long MILLI = 1_000_000;
+
+    private static final Map<Rule, List<Concern>> USUAL =
+            Map.ofEntries(
+                    Map.entry(
+                            Rules.UP_TO_DATE,
+                            List.of(Concern.COMPARE_LOGS, GRANT_VOTE, Concern.HANDLE_VOTE)),
+                    Map.entry(
+                            Rules.ONE_VOTE,
+                            List.of(
+                                    CLEAR_VOTE,
+                                    Concern.UNRECORDED_VOTE,
+                                    GRANT_VOTE,
+                                    Concern.START_ELECTION)),
+                    Map.entry(Rules.ONE_LEADER, List.of(COUNT_VOTES, GRANT_VOTE)),
+                    Map.entry(Rules.ELECTION, List.of(COUNT_VOTES, ADOPT_TERM)),
+                    Map.entry(Rules.ELECTION_TIMER, List.of(Concern.START_ELECTION)),
+                    Map.entry(Rules.TERMS, List.of(ADOPT_TERM)),
+                    Map.entry(Rules.LOG_MATCHING, List.of(MATCH_CHECK, Concern.TRUNCATE)),
+                    Map.entry(Rules.ACKNOWLEDGED_ARE_KEPT, List.of(Concern.TRUNCATE, MATCH_CHECK)),
+                    Map.entry(Rules.COMMITTED_STAY, List.of(Concern.TRUNCATE, FOLLOWER_COMMIT)),
+                    Map.entry(Rules.COMMIT_INDEX, List.of(FOLLOWER_COMMIT, COMMIT)),
+                    Map.entry(Rules.COMMIT_RULE, List.of(COMMIT)),
+                    Map.entry(Rules.COMMITTED_ON_MAJORITY, List.of(COMMIT, APPEND_ANSWER)),
+                    Map.entry(
+                            Rules.LEADER_COMPLETENESS,
+                            List.of(Concern.COMPARE_LOGS, GRANT_VOTE, COMMIT)),
+                    Map.entry(
+                            Rules.STATE_MACHINE_SAFETY,
+                            List.of(Concern.COMPARE_LOGS, FOLLOWER_COMMIT, COMMIT)),
+                    Map.entry(Rules.SAME_STATE, List.of(APPLY, Concern.SNAPSHOT)),
+                    Map.entry(Rules.ENTRY_IN_EACH_TERM, List.of(Concern.BECOME_LEADER)),
+                    Map.entry(Rules.ANSWERS_AFTER_COMMIT, List.of(Concern.ANSWER_CLIENT)),
+                    Map.entry(Rules.PERSISTENT_STATE, List.of(LOAD, SAVE)));
+
+    /** These rules break on one node because of a step that may have been another node's. */
+    private static final List<Rule> CONSEQUENCES =
+            List.of(
+                    Rules.STATE_MACHINE_SAFETY,
+                    Rules.LEADER_COMPLETENESS,
+                    Rules.SAME_STATE,
+                    Rules.COMMITTED_STAY,
+                    Rules.ACKNOWLEDGED_WRITES);
+
+    private final Evidence evidence;
+    private final Facts facts;
+    private final Exchanges messages;
+    private final Failure failure;
+    private final String node;
+    private final List<Sent> shown;
+
+    /** The end of the millisecond in which the rule broke. */
+    private final long nanos;
+
+    private RuleSteps(Evidence evidence, Failure failure) {
+        this.evidence = evidence;
+        this.facts = evidence.facts();
+        this.messages = evidence.messages();
+        this.failure = failure;
+        this.node = failure.node();
+        List<Sent> proof = messages.numbered(failure.proof());
+        this.nanos = (proof.isEmpty() ? failure.toNanos() : proof.getLast().nanos()) + MILLI - 1;
+        this.shown =
+                failure.proof().isEmpty()
+                        ? messages.handledIn(node, failure.toNanos(), nanos)
+                        : proof;
+    }
+
+    static Step of(Evidence evidence, Failure failure) {
+        return new RuleSteps(evidence, failure).step();
+    }
+
+    /** Returns whether an earlier step may be the cause of this failure. */
+    static boolean mayBeConsequence(Failure failure) {
+        return CONSEQUENCES.contains(failure.rule())
+                || (failure.rule().equals(Rules.LOG_MATCHING) && failure.proof().isEmpty());
+    }
+
+    private Step step() {
+        Sent promise =
+                shown.stream().filter(sent -> sent.from().equals(node)).findFirst().orElse(null);
+        long since = promise == null || failure.proof().isEmpty() ? nanos : promise.nanos();
+        FaultSpan ending = facts.ending(node, since, nanos);
+        boolean forgot =
+                failure.rule().equals(Rules.PERSISTENT_STATE)
+                        || (facts.restarted(node, since, nanos) && isForgetting(ending));
+        long at =
+                shown.isEmpty()
+                        ? failure.toNanos()
+                        : Math.max(
+                                shown.getLast().nanos(),
+                                failure.proof().isEmpty() ? failure.toNanos() : Long.MIN_VALUE);
+        return new Step(
+                node,
+                at,
+                forgot ? Rules.PERSISTENT_STATE : failure.rule(),
+                failure.claim(),
+                true,
+                shown,
+                forgot ? ofForgetting(ending) : concerns(),
+                entry(),
+                forgot ? ending : null);
+    }
+
+    /** Returns whether a restart between a promise and its breach explains the breach. */
+    private boolean isForgetting(@Nullable FaultSpan ending) {
+        Rule rule = failure.rule();
+        if (rule.equals(Rules.ACKNOWLEDGED_ARE_KEPT)) {
+            return (ending != null && ending.isPowerLoss()) || !showsShorterAppend();
+        }
+        if (rule.equals(Rules.UP_TO_DATE)) {
+            // The vote is right for a shorter log. Only another finding shows which log it had.
+            return facts.failures().stream()
+                    .anyMatch(
+                            other ->
+                                    other.node().equals(node)
+                                            && other.rule().equals(Rules.ACKNOWLEDGED_ARE_KEPT));
+        }
+        return rule.equals(Rules.ONE_VOTE) || rule.equals(Rules.TERMS);
+    }
+
+    private boolean showsShorterAppend() {
+        return shown.stream().filter(sent -> sent.is(Kind.APPEND)).count()
+                > shown.stream().filter(sent -> sent.is(Kind.APPEND_ANSWER)).count();
+    }
+
+    private List<Concern> ofForgetting(@Nullable FaultSpan ending) {
+        Concern unsaved =
+                failure.rule().equals(Rules.TERMS)
+                        ? Concern.UNSAVED_TERM
+                        : failure.rule().equals(Rules.ONE_VOTE) || !lostEntries()
+                                ? Concern.UNSAVED_VOTE
+                                : Concern.UNSAVED_ENTRIES;
+        return ending != null && ending.isPowerLoss()
+                ? List.of(unsaved, Concern.UNSYNCED, SAVE, LOAD, Concern.FRESH_STATE)
+                : List.of(unsaved, LOAD, Concern.FRESH_STATE, SAVE);
+    }
+
+    private boolean lostEntries() {
+        return !failure.proof().isEmpty()
+                || evidence.logs().events().anyMatch(event -> event.deed() == Logs.Deed.FORGETS);
+    }
+
+    private List<Concern> concerns() {
+        Rule rule = failure.rule();
+        Role role = facts.role(node, nanos);
+        long term = role == null ? Sent.NONE : role.term();
+        if (rule.equals(Rules.ELECTION)
+                && messages.areUnderstood()
+                && messages.lastSent(
+                                node,
+                                Long.MAX_VALUE,
+                                sent -> sent.is(Kind.VOTE_REQUEST) && sent.term() == term)
+                        == null) {
+            return List.of(Concern.KEPT_ROLE, ADOPT_TERM, COUNT_VOTES);
+        }
+        if (rule.equals(Rules.TERMS) && shown.stream().anyMatch(sent -> sent.is(Kind.APPEND))) {
+            return List.of(MATCH_CHECK, ADOPT_TERM);
+        }
+        if (rule.equals(Rules.COMMITTED_ON_MAJORITY)) {
+            return ofEarlyCommit(term);
+        }
+        if (rule.equals(Rules.SAME_STATE)
+                && facts.restarted(node, failure.toNanos() - MILLI, nanos)) {
+            return List.of(LOAD, APPLY);
+        }
+        return USUAL.getOrDefault(rule, List.of());
+    }
+
+    /** A leader counts wrongly, or believes too much of a follower. */
+    private List<Concern> ofEarlyCommit(long term) {
+        Sent last =
+                messages.lastReceived(
+                        node, nanos, sent -> sent.is(Kind.APPEND_ANSWER) && sent.isYes());
+        Role then =
+                last == null || last.term() == Sent.NONE || last.term() >= term
+                        ? null
+                        : facts.role(node, last.arrivedNanos());
+        boolean ledBefore =
+                messages.lastSent(node, nanos, sent -> sent.is(Kind.APPEND) && sent.term() < term)
+                        != null;
+        boolean cameLate = then != null && then.isLeader() && then.term() == term;
+        List<Concern> concerns =
+                new ArrayList<>(ledBefore ? List.of(Concern.KEPT_MATCH) : List.of());
+        concerns.add(Concern.GUESSED_MATCH);
+        concerns.addAll(cameLate ? List.of(APPEND_ANSWER, COMMIT) : List.of(COMMIT, APPEND_ANSWER));
+        return concerns;
+    }
+
+    /** Returns the entry that was committed too early, acknowledged, or lost after its commit. */
+    private @Nullable Entry entry() {
+        Logs logs = evidence.logs();
+        Rule rule = failure.rule();
+        if (rule.equals(Rules.COMMIT_RULE) || rule.equals(Rules.COMMITTED_ON_MAJORITY)) {
+            return logs.events()
+                    .filter(event -> event.deed() == Logs.Deed.COMMITS && event.node().equals(node))
+                    .filter(event -> event.nanos() <= nanos + MILLI)
+                    .map(Logs.Event::entry)
+                    .reduce((_, last) -> last)
+                    .orElse(null);
+        }
+        if (rule.equals(Rules.UP_TO_DATE) || rule.equals(Rules.ACKNOWLEDGED_ARE_KEPT)) {
+            return shown.stream()
+                    .filter(sent -> !sent.entries().isEmpty())
+                    .findFirst()
+                    .map(Sent::last)
+                    .orElse(null);
+        }
+        return mayBeConsequence(failure) ? logs.firstContradicted() : null;
+    }
+}

@@ -1,0 +1,147 @@
+package raft.harness.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+final class PointersTest {
+    private static final String GO =
+"""
+func (rf *Raft) campaign() {
+\targs := RequestVoteArgs{LastLogTerm: rf.lastTerm()}
+}
+
+// RequestVote compares args.LastLogTerm >= mine, and sets votedFor = candidate.
+func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
+\tif args.LastLogTerm >= rf.lastTerm() {
+\t\trf.votedFor = args.CandidateId
+\t}
+}
+""";
+
+    private static final String JAVA =
+"""
+class Node {
+    public synchronized Reply onVote(
+            Request request) throws IOException {
+        if (request.getLastLogTerm() < lastTerm()) {
+            return refuse();
+        }
+        setVotedFor(request.candidate());
+    }
+}
+""";
+
+    private static final String JAVASCRIPT =
+"""
+class Node {
+  async ballot(message) {
+    console.log("lastLogTerm >= " + message.top);
+    if (message.lastLogTerm >= this.lastTerm) {
+      this._votedFor = message.from;
+    }
+  }
+}
+""";
+
+    private static final String RUST =
+"""
+impl Raft {
+    pub fn vote(&mut self, request: Vote) -> bool {
+        if request.last_log_term >= self.last_term() {
+            self.voted_for = Some(request.from);
+        }
+    }
+}
+""";
+
+    @TempDir private Path folder;
+
+    private Pointers pointers(String name, String text, Map<String, Set<String>> names)
+            throws IOException {
+        Files.createDirectories(folder.resolve(name).getParent());
+        Files.writeString(folder.resolve(name), text);
+        return new Pointers(Project.of(folder, "./node", ""), names);
+    }
+
+    static Stream<Arguments> languages() {
+        return Stream.of(
+                Arguments.of("raft/vote.go", GO, "raft/vote.go:7 RequestVote()"),
+                Arguments.of("Node.java", JAVA, "Node.java:4 onVote()"),
+                Arguments.of(
+                        "Node.java", "\ufeff" + JAVA.replace("\n", "\r\n"), "Node.java:4 onVote()"),
+                Arguments.of("node.js", JAVASCRIPT, "node.js:4 ballot()"),
+                Arguments.of("src/lib.rs", RUST, "src/lib.rs:3 vote()"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("languages")
+    void theCheckOfAVoteIsFoundInCodeAndNotInComments(String name, String text, String place)
+            throws IOException {
+        assertThat(pointers(name, text, Map.of()).of(Concern.COMPARE_LOGS).place())
+                .isEqualTo(place);
+    }
+
+    @Test
+    void theProgramsOwnNamesLeadToItsHandler() throws IOException {
+        String text =
+"""
+def ballot(self, m):
+    if m['top_epoch'] >= self.mine:
+        self.vote = m['from']
+""";
+
+        assertThat(pointers("a.py", text, Map.of()).of(Concern.COMPARE_LOGS)).isNull();
+        assertThat(
+                        pointers("a.py", text, Map.of("lastLogTerm", Set.of("top_epoch")))
+                                .of(Concern.COMPARE_LOGS)
+                                .line())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void testsAndOtherPeoplesCodeAreLeftOut() throws IOException {
+        for (String name :
+                new String[] {
+                    "vendor/x/raft.go", "raft_test.go", ".old/raft.go", "histories/n1/raft.go"
+                }) {
+            assertThat(pointers(name, GO, Map.of()).hasSource()).as(name).isFalse();
+        }
+    }
+
+    @Test
+    void anExceptionPointsAtTheInnermostFrameOfTheProject() throws IOException {
+        Pointers pointers = pointers("raft/vote.go", GO, Map.of());
+        String panic =
+"""
+panic: runtime error: index out of range
+
+goroutine 7 [running]:
+\t/usr/local/go/src/runtime/vote.go:3 +0x1d
+\t/build/raft/vote.go:8 +0x1d
+\t/build/raft/vote.go:2 +0x1d
+""";
+        String traceback =
+"""
+Traceback:
+  File "/x/raft/vote.go", line 2, in a
+  File "/x/raft/vote.go", line 7, in b
+  File "/usr/lib/python3/json.py", line 3, in c
+""";
+
+        assertThat(pointers.of(Frames.of(panic)).line()).isEqualTo(8);
+        assertThat(pointers.of(Frames.of(traceback)).line()).isEqualTo(7);
+        assertThat(pointers.of(Frames.of("\tat Other.run(vote.go:999)"))).isNull();
+    }
+}

@@ -1,0 +1,208 @@
+package raft.shell.view;
+
+import raft.harness.why.Diagnosis;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Shows a {@link Diagnosis} in a terminal: first the answer, on one screen, and then details. */
+public final class DiagnosisView {
+    /** The height of the smallest usual terminal. */
+    public static final int SCREEN_LINES = 24;
+
+    private static final int EXCEPTIONS_ON_SCREEN = 2;
+
+    /** A message that takes longer than this is shown with its arrival. */
+    private static final double LATE_SECONDS = 0.1;
+
+    /**
+     * @param need 0 if the lines must stay. If the screen is full, the highest numbers go first
+     */
+    private record Block(int need, List<String> lines) {}
+
+    private final Diagnosis diagnosis;
+    private final int width;
+    private final List<Block> blocks = new ArrayList<>();
+
+    public DiagnosisView(Diagnosis diagnosis, int width) {
+        this.diagnosis = diagnosis;
+        this.width = width;
+    }
+
+    /** Returns the answer. */
+    public List<String> firstScreen() {
+        return firstScreen(true);
+    }
+
+    /**
+     * @param hasHeadline false if the caller has already said what went wrong
+     */
+    List<String> firstScreen(boolean hasHeadline) {
+        blocks.clear();
+        say(0, "", hasHeadline ? diagnosis.words() : "");
+        say(1, "", diagnosis.others());
+        Diagnosis.WrongStep step = diagnosis.step();
+        if (step == null) {
+            say(1, "", diagnosis.situation());
+        } else {
+            addStep(step);
+        }
+        List<Diagnosis.Trace> suspicious = suspicious();
+        for (int i = 0; i < suspicious.size(); i++) {
+            blocks.add(new Block(3 * i, exception(suspicious.get(i), "", i == 0)));
+        }
+        addPointers();
+        while (blocks.stream().mapToInt(block -> block.lines.size()).sum() > SCREEN_LINES) {
+            Block least =
+                    blocks.reversed().stream()
+                            .max(Comparator.comparingInt(Block::need))
+                            .orElseThrow();
+            if (least.need == 0) {
+                break;
+            }
+            blocks.remove(least);
+        }
+        return blocks.stream().flatMap(block -> block.lines.stream()).toList();
+    }
+
+    private void say(int need, String indent, String text) {
+        if (!text.isEmpty()) {
+            blocks.add(new Block(need, TextLines.wrap(indent, text, width)));
+        }
+    }
+
+    private void addStep(Diagnosis.WrongStep step) {
+        blocks.add(new Block(6, List.of("")));
+        say(0, "", step.title());
+        say(0, "  ", step.words());
+        say(1, "  ", diagnosis.situation());
+        diagnosis.messages().stream()
+                .filter(Diagnosis.Message::isProof)
+                .forEach(message -> blocks.add(new Block(2, List.of(line(message)))));
+        say(4, "  ", step.knew().isEmpty() ? "" : "Last known state: " + step.knew() + ".");
+        say(0, "  ", step.requirement().isEmpty() ? "" : "The rule: " + step.requirement());
+    }
+
+    private List<Diagnosis.Trace> suspicious() {
+        return diagnosis.exceptions().stream()
+                .filter(Diagnosis.Trace::isSuspicious)
+                .limit(
+                        diagnosis.step() != null && diagnosis.step().isProven()
+                                ? 1
+                                : EXCEPTIONS_ON_SCREEN)
+                .toList();
+    }
+
+    private List<String> exception(Diagnosis.Trace trace, String indent, boolean isFirst) {
+        // The headline of a crash may have the exception already.
+        boolean isKnown = diagnosis.words().contains(trace.words());
+        String text = trace.origin() + (isKnown ? "." : ": " + TextLines.fit(trace.words(), width));
+        List<String> lines = new ArrayList<>(isFirst ? List.of("") : List.of());
+        lines.addAll(TextLines.wrap(indent, text, width));
+        return lines;
+    }
+
+    private void addPointers() {
+        List<Diagnosis.Pointer> pointers = diagnosis.pointers();
+        if (!pointers.isEmpty()) {
+            blocks.add(new Block(6, List.of("")));
+            say(0, "", "Where to look (a pointer, not a proof):");
+        }
+        for (int i = 0; i < pointers.size(); i++) {
+            Diagnosis.Pointer pointer = pointers.get(i);
+            say(i == 0 ? 0 : 1 + 2 * i, "  ", pointer.place() + " " + pointer.reason());
+            if (i == 0) {
+                blocks.add(new Block(1, List.of(TextLines.fit("      " + pointer.text(), width))));
+            }
+        }
+    }
+
+    private String line(Diagnosis.Message message) {
+        Double arrived = message.arrived();
+        String fate =
+                arrived == null
+                        ? " (lost)"
+                        : arrived - message.seconds() > LATE_SECONDS
+                                ? " (arrives " + Diagnosis.time(arrived) + ")"
+                                : "";
+        String sent =
+                time(message.seconds())
+                        + " "
+                        + message.from()
+                        + " → "
+                        + message.to()
+                        + " "
+                        + message.words();
+        return TextLines.fit(sent, width - fate.length()) + fate;
+    }
+
+    private static String time(double seconds) {
+        return "%10s".formatted(Diagnosis.time(seconds));
+    }
+
+    /** Returns what follows the first screen. Each part begins with an empty line. */
+    public List<String> details() {
+        List<String> lines = new ArrayList<>();
+        Diagnosis.Life entry = diagnosis.entry();
+        if (entry != null) {
+            part(
+                    entry.title() + ":",
+                    entry.events().stream()
+                            .map(event -> time(event.seconds()) + " " + event.words())
+                            .toList(),
+                    lines);
+        }
+        part(
+                "What the nodes printed:",
+                diagnosis.output().stream()
+                        .map(
+                                line ->
+                                        time(line.seconds())
+                                                + " "
+                                                + line.node()
+                                                + " | "
+                                                + line.words())
+                        .toList(),
+                lines);
+        List<Diagnosis.Trace> shown = suspicious();
+        part(
+                shown.isEmpty() ? "Exceptions:" : "Other exceptions:",
+                diagnosis.exceptions().stream()
+                        .skip(shown.size())
+                        .flatMap(trace -> exception(trace, "  ", false).stream())
+                        .toList(),
+                lines);
+        if (diagnosis.messages().stream().noneMatch(Diagnosis.Message::isProof)) {
+            part(
+                    "The last messages:",
+                    diagnosis.messages().stream().map(this::line).toList(),
+                    lines);
+        }
+        part("What the cluster was doing:", wrapped("  ", diagnosis.surroundings()), lines);
+        return lines;
+    }
+
+    /** Returns what would tell more, behind an empty line. */
+    public List<String> missing() {
+        List<String> lines = new ArrayList<>(wrapped("", diagnosis.missing()));
+        if (!lines.isEmpty()) {
+            lines.addFirst("");
+        }
+        return lines;
+    }
+
+    private List<String> wrapped(String indent, List<String> sentences) {
+        return sentences.stream()
+                .flatMap(one -> TextLines.wrap(indent, one, width).stream())
+                .toList();
+    }
+
+    private void part(String title, List<String> content, List<String> lines) {
+        if (!content.isEmpty()) {
+            lines.add("");
+            lines.add(TextLines.fit(title, width));
+            content.forEach(line -> lines.add(TextLines.fit(line, width)));
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package raft.shell.view;
+
+import raft.checker.EventLine;
+import raft.checker.history.HistoryEvent;
+import raft.checker.txn.Anomaly;
+import raft.harness.report.Counterexample;
+import raft.harness.report.Explained;
+import raft.harness.report.OperationsPicture;
+import raft.harness.report.RawAnswers;
+import raft.harness.why.Diagnosis;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Shows all that the lab can say about a failed run: its diagnosis, and the operations. */
+public final class ExplanationView {
+    private static final int EVENTS_SHOWN = 40;
+
+    private ExplanationView() {}
+
+    /** Returns the first screen. If a client may be to blame, the store's own answers follow. */
+    public static List<String> brief(Explained explained, boolean hasHeadline, int width) {
+        Diagnosis diagnosis = explained.diagnosis();
+        List<String> lines =
+                new ArrayList<>(new DiagnosisView(diagnosis, width).firstScreen(hasHeadline));
+        boolean mayBeClient =
+                diagnosis.step() == null
+                        || diagnosis.kind() == Diagnosis.Kind.FAILED_WRITE
+                        || diagnosis.kind() == Diagnosis.Kind.INVENTED_VALUE;
+        if (mayBeClient && explained.example() != null) {
+            lines.addAll(RawAnswers.lines(explained.example().answers()));
+        }
+        return lines;
+    }
+
+    /**
+     * @param hasHeadline false if the caller has already said what went wrong
+     * @param warnings those of the run that may be a clue
+     */
+    public static List<String> lines(
+            Explained explained, boolean hasHeadline, List<String> warnings, int width) {
+        DiagnosisView view = new DiagnosisView(explained.diagnosis(), width);
+        List<String> lines = new ArrayList<>(view.firstScreen(hasHeadline));
+        warnings.forEach(warning -> lines.addAll(TextLines.wrap("", "WARNING: " + warning, width)));
+        Counterexample example = explained.example();
+        if (example != null && !example.events().isEmpty()) {
+            addOperations(example, width, lines);
+        }
+        lines.addAll(view.details());
+        lines.addAll(view.missing());
+        return lines;
+    }
+
+    private static void addOperations(Counterexample example, int width, List<String> lines) {
+        lines.add("");
+        lines.add("The operations that matter:");
+        lines.addAll(OperationsPicture.draw(example.events(), width));
+        lines.add("");
+        List<HistoryEvent> events =
+                example.anomaly() == null ? example.events() : example.lastEvents();
+        for (HistoryEvent event : events.subList(0, Math.min(EVENTS_SHOWN, events.size()))) {
+            if (example.anomaly() == null) {
+                lines.add(TextLines.fit(EventLine.of(event), width));
+            } else {
+                lines.addAll(
+                        TextLines.wrap(
+                                "  ",
+                                Anomaly.Party.nameOf(event.index()) + ": " + event.shownValue(),
+                                width));
+            }
+        }
+        if (events.size() > EVENTS_SHOWN) {
+            lines.add("  … and " + (events.size() - EVENTS_SHOWN) + " more events");
+        }
+        lines.addAll(RawAnswers.lines(example.answers()));
+    }
+}
