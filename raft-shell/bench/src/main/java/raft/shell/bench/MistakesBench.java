@@ -1,18 +1,23 @@
 package raft.shell.bench;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import raft.harness.bin.ProgramRuns;
-import raft.harness.files.FileTools;
 import raft.harness.plan.Scenario;
 import raft.harness.program.Contact;
 import raft.harness.program.Program;
 import raft.harness.search.Campaign;
+import raft.harness.search.ScenarioFile;
+import raft.harness.search.Showed;
 import raft.harness.shards.Shard;
+import raft.harness.sim.SimRun;
 import raft.shell.command.Home;
 
 import tools.jackson.databind.JsonNode;
@@ -20,7 +25,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +37,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.LongFunction;
 
 /** {@code ./raft dev bench mistakes}: how many mistakes the lab finds in a user's Raft. */
 @Command(
@@ -67,19 +72,22 @@ final class MistakesBench implements Callable<Integer> {
     @Option(names = "--jobs", paramLabel = "N", description = "mistakes at a time (default: 1)")
     int jobs = 1;
 
+    @Mixin KeptProjects projects = new KeptProjects();
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
     /**
      * @param rule the broken rule; "" if nothing was found
+     * @param blame null unless a search has found a mistake
      */
-    private record Found(Mistake mistake, String rule, double seconds) {}
+    private record Found(Mistake mistake, String rule, double seconds, @Nullable Blame blame) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
         PrintWriter out = spec.commandLine().getOut();
-        Path folder = Files.createTempDirectory("raft-bench");
+        List<Blame> blames = new ArrayList<>();
         Map<String, List<Found>> groups = new TreeMap<>();
         try (ExecutorService workers = Executors.newFixedThreadPool(jobs)) {
             List<Future<Found>> all =
@@ -89,7 +97,7 @@ final class MistakesBench implements Callable<Integer> {
                                             prefixes.isEmpty()
                                                     || prefixes.stream()
                                                             .anyMatch(one.id()::startsWith))
-                            .map(one -> workers.submit(() -> look(one, folder)))
+                            .map(one -> workers.submit(() -> look(one)))
                             .toList();
             for (Future<Found> next : all) {
                 Found found = next.get();
@@ -103,10 +111,15 @@ final class MistakesBench implements Callable<Integer> {
                         found.seconds,
                         found.mistake.title(),
                         found.rule.isEmpty() ? "NOT FOUND" : found.rule);
+                if (found.blame != null) {
+                    blames.add(found.blame);
+                    out.println("     " + found.blame);
+                }
                 out.flush();
             }
-        } finally {
-            FileTools.deleteTree(folder);
+        }
+        if (!realTime) {
+            out.println(Blame.score(blames));
         }
         Map<String, Map<String, Long>> score = new TreeMap<>();
         groups.forEach(
@@ -130,18 +143,34 @@ final class MistakesBench implements Callable<Integer> {
                 : 0;
     }
 
-    private Found look(Mistake mistake, Path folder) throws IOException, InterruptedException {
-        long start = System.nanoTime();
-        Path program = mistake.write(folder, realTime);
-        String rule = realTime ? test(program, folder.resolve(mistake.id())) : search(program);
-        return new Found(mistake, rule, (System.nanoTime() - start) / 1e9);
+    private Found look(Mistake mistake) throws IOException, InterruptedException {
+        Path folder = projects.create(mistake);
+        try {
+            long start = System.nanoTime();
+            Path program = mistake.write(folder, realTime);
+            Path store = folder.resolve("histories");
+            Path scenario = folder.resolve(ScenarioFile.NAME);
+            String rule = realTime ? test(program, store) : search(program, scenario);
+            double seconds = (System.nanoTime() - start) / 1e9;
+            if (realTime || rule.isEmpty() || mistake.isHarmless()) {
+                return new Found(mistake, rule, seconds, null);
+            }
+            var _ = test(program, store, "--replay", scenario.toString());
+            return new Found(
+                    mistake, rule, seconds, Blame.of(mistake, program, store.resolve("latest")));
+        } finally {
+            projects.release(folder);
+        }
     }
 
-    private String search(Path file) throws IOException, InterruptedException {
+    /** Returns the rule and the seed of the first failure, whose scenario it saves; or "". */
+    private String search(Path file, Path saved) throws IOException, InterruptedException {
         Program program = Program.find(file.toString(), List.of());
         ProgramRuns runs =
                 new ProgramRuns(program, Contact.with(program, List.of("n1", "n2", "n3")));
-        List<String> rules = new ArrayList<>();
+        LongFunction<Scenario> scenarios =
+                seed -> runs.scenario(seed, 0, ProgramRuns.SEARCH_MILLIS, Scenario.REGISTER);
+        TreeMap<Long, SimRun.Result> failures = new TreeMap<>();
         var _ =
                 Campaign.run(
                         runs.code(),
@@ -151,18 +180,22 @@ final class MistakesBench implements Callable<Integer> {
                         Duration.ofSeconds(seconds),
                         1,
                         () -> false,
-                        seed ->
-                                runs.scenario(
-                                        seed, 0, ProgramRuns.SEARCH_MILLIS, Scenario.REGISTER),
-                        (seed, result) ->
-                                !rules.add(result.judgment().rule().name() + ", seed " + seed),
+                        scenarios,
+                        (seed, result) -> failures.put(seed, result) != null,
                         _ -> {});
-        return rules.isEmpty() ? "" : rules.getFirst();
+        var first = failures.firstEntry();
+        if (first == null) {
+            return "";
+        }
+        ScenarioFile.write(saved, scenarios.apply(first.getKey()), Showed.NOTHING);
+        return first.getValue().judgment().rule().name() + ", seed " + first.getKey();
     }
 
-    private static String test(Path program, Path store) throws IOException, InterruptedException {
-        Process test =
-                new ProcessBuilder(
+    private static String test(Path program, Path store, String... more)
+            throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
                                 Home.folder().resolve("raft").toString(),
                                 "test",
                                 "--bin",
@@ -170,9 +203,10 @@ final class MistakesBench implements Callable<Integer> {
                                 "--output",
                                 "json",
                                 "--store",
-                                store.toString())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+                                store.toString()));
+        command.addAll(List.of(more));
+        Process test =
+                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         JsonNode results = JsonMapper.shared().readTree(test.getInputStream().readAllBytes());
         return test.waitFor() == 1
                 ? results.path("brokenRules").path(0).path("rule").asString("linearizability")

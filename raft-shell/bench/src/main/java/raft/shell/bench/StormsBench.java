@@ -1,12 +1,12 @@
 package raft.shell.bench;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import raft.harness.files.FileTools;
 import raft.harness.plan.Policy;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
@@ -62,6 +62,8 @@ final class StormsBench implements Callable<Integer> {
     @Option(names = "--seed", paramLabel = "N", description = "the first seed (default: 1)")
     long firstSeed = 1;
 
+    @Mixin KeptProjects projects = new KeptProjects();
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
@@ -79,9 +81,10 @@ final class StormsBench implements Callable<Integer> {
             return ExitStatus.VALID;
         }
         Map<String, Map<String, Integer>> score = new TreeMap<>();
+        List<Blame> blames = new ArrayList<>();
         boolean hasAccused = false;
         for (Mistake mistake : mistakes()) {
-            Path folder = Files.createTempDirectory("raft-bench");
+            Path folder = projects.create(mistake);
             Searched searched = search(write(mistake, folder), folder);
             boolean isFound =
                     !searched.rule.isEmpty()
@@ -103,10 +106,19 @@ final class StormsBench implements Callable<Integer> {
                 hasAccused = true;
                 out.println("The false accusation is saved in " + folder);
             } else {
-                FileTools.deleteTree(folder);
+                if (isFound) {
+                    blames.add(
+                            Blame.of(
+                                    mistake,
+                                    folder.resolve("node.py"),
+                                    folder.resolve("histories/latest")));
+                    out.println("     " + blames.getLast());
+                }
+                projects.release(folder);
             }
             out.flush();
         }
+        out.println(Blame.score(blames));
         out.println(JsonMapper.shared().writeValueAsString(score));
         out.flush();
         return hasAccused ? ExitStatus.VIOLATION : ExitStatus.VALID;
@@ -128,10 +140,11 @@ final class StormsBench implements Callable<Integer> {
         String command = "python3 node.py {index} {count}";
         if (mistake.id().contains("T")) {
             Files.writeString(
-                    folder.resolve("node.py"), mistake.appliedTo(FOLDER + "threads/node.py"));
+                    folder.resolve("node.py"),
+                    mistake.witnessed(mistake.appliedTo(FOLDER + "threads/node.py")));
             return command + (slow ? " 10" : "");
         }
-        String text = mistake.appliedTo(EXAMPLE + "node.py");
+        String text = mistake.witnessed(mistake.appliedTo(EXAMPLE + "node.py"));
         Files.writeString(
                 folder.resolve("node.py"),
                 slow
@@ -184,13 +197,13 @@ final class StormsBench implements Callable<Integer> {
     }
 
     private void compareLeaders(PrintWriter out) throws IOException, InterruptedException {
-        Mistake none = new Mistake("OK", "", JsonMapper.shared().createArrayNode());
+
         TestRounds.compare(
                 List.of(SINGLE_FAULTS, "search"),
                 1,
                 (way, store) -> {
                     Path folder = Files.createTempDirectory(store, "project");
-                    String command = write(none, folder);
+                    String command = write(Mistake.NONE, folder);
                     if (!way.equals(SINGLE_FAULTS)) {
                         Searched searched = search(command, folder);
                         return 60 * searched.leaderCount / searched.seconds;

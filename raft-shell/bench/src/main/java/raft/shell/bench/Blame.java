@@ -1,0 +1,102 @@
+package raft.shell.bench;
+
+import raft.harness.report.Explained;
+import raft.harness.report.NodeLogLines;
+import raft.harness.why.Diagnosis;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * How well the lab explains a mistake that it has found.
+ *
+ * @param isRightNode whether the mistake had taken effect on the node of the step, by then
+ * @param isRightFunction whether the first pointer is in the function with the faulty line
+ * @param witnessShare the share of the nodes on which it had taken effect
+ */
+record Blame(
+        boolean isRightNode,
+        boolean isRightRule,
+        boolean isRightFunction,
+        double witnessShare,
+        String words) {
+    /** A node's line is stamped a little after it was printed. */
+    private static final double SLACK_SECONDS = 0.2;
+
+    /**
+     * @param source the program with the mistake and its witness
+     */
+    static Blame of(Mistake mistake, Path source, Path run) throws IOException {
+        String program = Files.readString(source);
+        Explained explained = Explained.of(run);
+        Diagnosis.WrongStep step = explained == null ? null : explained.diagnosis().step();
+        if (explained == null || step == null) {
+            return new Blame(false, false, false, 0, "no step");
+        }
+        long untilNanos = Math.round((step.seconds() + SLACK_SECONDS) * 1e9);
+        Set<String> witnesses =
+                NodeLogLines.between(run, Long.MIN_VALUE, untilNanos, _ -> {}).stream()
+                        .filter(line -> line.text().contains(Mistake.WITNESS))
+                        .map(NodeLogLines.Line::node)
+                        .collect(Collectors.toSet());
+        List<Diagnosis.Pointer> pointers = explained.diagnosis().pointers();
+        List<String> lines = program.lines().toList();
+        // The witness may stand inside a text of several lines.
+        int at = program.indexOf(mistake.line());
+        at = at >= 0 ? at : program.indexOf("eval(bytes.fromhex(");
+        int faulty = (int) program.substring(0, at + 1).lines().count();
+        long nodeCount;
+        try (var nodes = Files.list(run.resolve("nodes"))) {
+            nodeCount = nodes.count();
+        }
+        return new Blame(
+                witnesses.contains(step.node()),
+                mistake.rules().contains(step.rule()),
+                !pointers.isEmpty()
+                        && function(lines, pointers.getFirst().line()) == function(lines, faulty),
+                (double) witnesses.size() / nodeCount,
+                step.node()
+                        + ", "
+                        + step.rule()
+                        + (pointers.isEmpty() ? "" : ", " + pointers.getFirst().function()));
+    }
+
+    /** Returns the number of the line that begins the Python function or method around a line. */
+    private static int function(List<String> lines, int number) {
+        int head = number;
+        while (head > 1 && !lines.get(head - 1).matches("(    )?(async )?def .*")) {
+            head--;
+        }
+        return head;
+    }
+
+    @Override
+    public String toString() {
+        return "why: "
+                + words
+                + (isRightNode ? "" : "; WRONG NODE")
+                + (isRightRule ? "" : "; WRONG RULE")
+                + (isRightFunction ? "" : "; WRONG FUNCTION");
+    }
+
+    /** Returns the score of the mistakes that were found. */
+    static String score(List<Blame> all) {
+        long named = all.stream().filter(one -> one.isRightNode && one.isRightRule).count();
+        long pointed = all.stream().filter(Blame::isRightFunction).count();
+        return String.format(
+                Locale.ROOT,
+                "Of %d found: right node and rule %d (%.0f %%), right function %d (%.0f %%). A"
+                        + " random node would be right for %.0f %%.",
+                all.size(),
+                named,
+                100.0 * named / Math.max(1, all.size()),
+                pointed,
+                100.0 * pointed / Math.max(1, all.size()),
+                100 * all.stream().mapToDouble(Blame::witnessShare).average().orElse(0));
+    }
+}
