@@ -170,7 +170,7 @@ final class Explainer {
         }
         int stuck = stuckOperation(least.end(), deadEnd);
         String words =
-                mistake(said, stuck, deadEnd) + " " + words(least.end(), said, small, deadEnd);
+                mistake(said, stuck, deadEnd) + "\n" + words(least.end(), said, small, deadEnd);
         return new Explained(
                 new Verdict.Explanation(
                         words,
@@ -205,7 +205,7 @@ final class Explainer {
                                 : stuck(small, deadEnd);
         return new Verdict.Explanation(
                 mistake(impossible, stuck, deadEnd)
-                        + " "
+                        + "\n"
                         + named(words)
                         + " Other operations are not shown.",
                 listed(small),

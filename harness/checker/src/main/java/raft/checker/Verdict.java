@@ -29,8 +29,9 @@ public sealed interface Verdict {
     /**
      * Why a history is impossible, in words and as data.
      *
-     * @param summary one or more sentences that name the operations which contradict each other.
-     *     Operations and events are identified by their indexes in the history
+     * @param summary one line that names the mistake, and then sentences that name the operations
+     *     which contradict each other. Operations and events are identified by their indexes in the
+     *     history
      * @param events the events of the smallest impossible sub-history that was found, in order. An
      *     operation has no completion here if it crashed (its outcome is unknown) or was still
      *     running at the last of these events

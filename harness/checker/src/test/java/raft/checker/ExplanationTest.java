@@ -193,8 +193,8 @@ class ExplanationTest {
                 Checker.check(events, Models.CAS_REGISTER, Budget.DEFAULT, Check.Options.DEFAULT);
         assertThat(((Verdict.Violation) verdict).explanation().summary())
                 .startsWith(
-                        "Stale read: process 13 returned 3, but 4 had been written 82 ms earlier."
-                            + " The read by process 13 (event 4) returned 3, but the write of 4 by"
+                        "Stale read: process 13 returned 3, but 4 had been written 82 ms earlier.\n"
+                            + "The read by process 13 (event 4) returned 3, but the write of 4 by"
                             + " process 4 (event 2) had finished 82 ms earlier");
     }
 
