@@ -346,7 +346,10 @@ public final class WhyCommand implements Callable<Integer> {
         List<String> untold =
                 Stream.concat(notes.stream(), warnings.stream())
                         .distinct()
-                        .filter(note -> !explained.diagnosis().words().contains(note))
+                        .filter(
+                                note ->
+                                        !(explained.diagnosis().words() + explained.proof())
+                                                .contains(note))
                         .toList();
         ExplanationView.lines(explained, true, untold, histories.width())
                 .forEach(histories.out()::println);

@@ -87,7 +87,8 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
     ProgramCluster(ProgramSettings settings, Consumer<String> remarks) throws IOException {
         this.settings = settings;
         this.remarks = remarks;
-        this.messages = new MessageLog(settings.folder());
+        this.messages =
+                settings.isRecorded() ? new MessageLog(settings.folder()) : new MessageLog();
         for (String name : settings.nodes()) {
             ProgramNode node = new ProgramNode(name, nodes.size(), rules);
             nodes.add(node);

@@ -162,7 +162,7 @@ public final class ProgramRuns {
                     Path folder = temporaryFolder();
                     try {
                         return new StepCluster(
-                                settings(options, folder),
+                                settings(options, folder, false),
                                 node -> steps.apply(node, folder),
                                 _ -> {}) {
                             @Override
@@ -179,7 +179,7 @@ public final class ProgramRuns {
                 this::recording);
     }
 
-    private ProgramSettings settings(SimOptions options, Path folder) {
+    private ProgramSettings settings(SimOptions options, Path folder, boolean isRecorded) {
         return new ProgramSettings(
                 program,
                 abilities,
@@ -188,13 +188,14 @@ public final class ProgramRuns {
                 false,
                 options.network(),
                 folder,
-                Chapter.of(options));
+                Chapter.of(options),
+                isRecorded);
     }
 
     /** Starts new processes, because those of the pool print into other folders. */
     private StepCluster recording(SimOptions options, Path folder) throws IOException {
         return new StepCluster(
-                settings(options, folder),
+                settings(options, folder, true),
                 node -> new LiveSteps(program, node.name(), folder, abilities.disk(), false),
                 _ -> {}) {
             @Override

@@ -22,6 +22,8 @@ import java.util.List;
  * @param folder working folder of the processes; it holds their saved state, their log files and a
  *     record of their messages
  * @param chapter a chapter of docs/course that adds rules to check, or null
+ * @param isRecorded false if nobody will read the folder, so that messages and times of output need
+ *     no files
  */
 public record ProgramSettings(
         Program program,
@@ -31,7 +33,8 @@ public record ProgramSettings(
         boolean killsAll,
         SimOptions.Network network,
         Path folder,
-        @Nullable Chapter chapter) {
+        @Nullable Chapter chapter,
+        boolean isRecorded) {
     /** A network that delivers every message without delay. */
     public static final SimOptions.Network PERFECT = new SimOptions.Network(0, 0, 0, 0, 0, 0);
 
@@ -48,6 +51,6 @@ public record ProgramSettings(
             boolean killsAll,
             SimOptions.Network network,
             Path folder) {
-        this(program, abilities, nodes, seed, killsAll, network, folder, null);
+        this(program, abilities, nodes, seed, killsAll, network, folder, null, true);
     }
 }

@@ -56,7 +56,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         final StepNode steps;
         final ArrayDeque<Event.What> held = new ArrayDeque<>();
         final StringBuilder stderr = new StringBuilder();
-        final OutputTimes outputTimes;
+        final @Nullable OutputTimes outputTimes;
         boolean running;
 
         /** Number of the newest timer. Wake-ups of older timers are ignored. */
@@ -68,7 +68,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         /** When the program wants to be woken, on its own clock. */
         long wakeMillis = Long.MAX_VALUE;
 
-        Seat(StepNode steps, OutputTimes outputTimes) {
+        Seat(StepNode steps, @Nullable OutputTimes outputTimes) {
             this.steps = steps;
             this.outputTimes = outputTimes;
         }
@@ -89,7 +89,10 @@ public class StepCluster extends ProgramCluster implements Steppable {
         this.stepRules = new StepRules(nodes, rules, settings.chapter());
         for (ProgramNode node : nodes) {
             Path log = NodeProcess.log(settings.folder(), node.name());
-            seats.add(new Seat(steps.apply(node), new OutputTimes(log)));
+            seats.add(
+                    new Seat(
+                            steps.apply(node),
+                            settings.isRecorded() ? new OutputTimes(log) : null));
         }
         for (ProgramNode node : nodes) {
             if (brokenRules().isEmpty()) {
@@ -183,7 +186,10 @@ public class StepCluster extends ProgramCluster implements Steppable {
 
     private void take(ProgramNode node, StepNode.Answer answer) {
         seat(node).stderr.append(answer.stderr());
-        var _ = seat(node).outputTimes.look(nowNanos);
+        OutputTimes times = seat(node).outputTimes;
+        if (times != null) {
+            var _ = times.look(nowNanos);
+        }
         for (Message message : answer.messages()) {
             digest = Keyed.mix(digest ^ message.line().hashCode());
             if (Init.isAnswer(message)) {
@@ -317,7 +323,9 @@ public class StepCluster extends ProgramCluster implements Steppable {
         trace = null;
         for (Seat seat : seats) {
             seat.steps.close();
-            seat.outputTimes.close();
+            if (seat.outputTimes != null) {
+                seat.outputTimes.close();
+            }
         }
         super.close();
     }

@@ -17,8 +17,13 @@ import java.nio.file.Path;
 public final class MessageLog implements Closeable {
     public static final String FILE = "messages.jsonl";
 
-    private final BufferedWriter out;
+    private final @Nullable BufferedWriter out;
     private boolean begun;
+
+    /** Creates a log that keeps nothing. */
+    public MessageLog() {
+        this.out = null;
+    }
 
     public MessageLog(Path folder) throws IOException {
         Files.createDirectories(folder);
@@ -37,6 +42,9 @@ public final class MessageLog implements Closeable {
 
     /** Records a message together with its meaning, if that is known. */
     public void sent(long nowNanos, String message, @Nullable Gist gist, long... arrivals) {
+        if (out == null) {
+            return;
+        }
         StringBuilder line = new StringBuilder(message.length() + 60);
         line.append("{\"sent\":");
         millis(line, nowNanos);
@@ -76,6 +84,8 @@ public final class MessageLog implements Closeable {
 
     @Override
     public void close() throws IOException {
-        out.close();
+        if (out != null) {
+            out.close();
+        }
     }
 }

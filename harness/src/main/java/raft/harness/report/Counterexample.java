@@ -106,6 +106,11 @@ public record Counterexample(
                 List.of());
     }
 
+    /** Returns what names the mistake. For transactions, that includes their cycle. */
+    String headline() {
+        return anomaly != null ? summary : summary.lines().findFirst().orElse("");
+    }
+
     /** Returns the example of another wrong answer of the same history. */
     Counterexample instead(Failure failure, List<HistoryEvent> proof, HistoryIndex history) {
         BitSet numbers = new BitSet();

@@ -92,6 +92,16 @@ public record Explained(
                         : example);
     }
 
+    /** Returns the checker's proof in words, or "" if the diagnosis has said as much. */
+    public String proof() {
+        return example == null
+                        || !diagnosis.words().equals(example.headline())
+                        || !List.of(Diagnosis.Kind.WRONG_ANSWER, Diagnosis.Kind.APPLIED_TWICE)
+                                .contains(diagnosis.kind())
+                ? ""
+                : example.summary().substring(example.headline().length()).strip();
+    }
+
     /** Returns the first finding of each rule that the diagnosis only counts, one sentence each. */
     public List<String> otherFindings() {
         Set<Rule> told = new HashSet<>(Set.of(failures.getFirst().rule()));
@@ -115,7 +125,7 @@ public record Explained(
             found.add(
                     new Failure(
                             Rules.NONE,
-                            example.summary(),
+                            example.headline(),
                             example.node(),
                             example.fromNanos(),
                             example.toNanos(),

@@ -308,41 +308,38 @@ public final class ReportPage {
         StringBuilder out = new StringBuilder();
         out.append("<h2>").append(Html.text(headline())).append("</h2>");
         if (explained != null) {
-            failure(out, explained.diagnosis());
+            failure(out, explained);
         }
-        List<String> more = new ArrayList<>();
-        failures.stream()
-                .skip(1)
-                .forEach(
-                        failure ->
-                                more.add(
-                                        String.format(
-                                                Locale.ROOT,
-                                                "%.3f s: %s: %s",
-                                                failure.toNanos() / 1e9,
-                                                failure.rule(),
-                                                failure.words())));
+        List<String> more =
+                new ArrayList<>(explained == null ? List.of() : explained.otherFindings());
         more.addAll(run.otherReasons());
         more.addAll(run.texts("stuckNodes"));
         more.addAll(run.texts("selfTest"));
         run.texts("warnings").forEach(warning -> more.add("Warning: " + warning));
+        if (explained != null && !more.isEmpty()) {
+            out.append("<h3 class=\"part\">Other findings</h3>");
+        }
         list(out, more);
         return out.toString();
     }
 
     private static void list(StringBuilder out, List<String> lines) {
         if (!lines.isEmpty()) {
-            out.append("<ul>");
+            out.append("<ul class=\"points\">");
             lines.forEach(line -> out.append("<li>").append(Html.text(line)).append("</li>"));
             out.append("</ul>");
         }
     }
 
-    private void failure(StringBuilder out, Diagnosis diagnosis) {
+    private void failure(StringBuilder out, Explained explained) {
+        Diagnosis diagnosis = explained.diagnosis();
         out.append(DiagnosisPart.answer(diagnosis));
         if (why != null && !why.events().isEmpty()) {
             out.append(CyclePicture.of(why));
             counterexample(out, why);
+        }
+        if (!explained.proof().isEmpty()) {
+            out.append("<p>").append(Html.text(explained.proof())).append("</p>");
         }
         out.append("<p class=\"noprint\"><button type=\"button\" data-failing>");
         out.append("Show it in the timeline</button></p>");

@@ -216,7 +216,7 @@ public final class RunFiles {
             succeeded += byOutcome.path("ok").asLong(0);
         }
         String why = newer != null ? newer.getMessage() : explanation();
-        if (why != null && results.has("anomaly")) {
+        if (why != null) {
             why = why.lines().findFirst().orElse("");
         }
         if (why == null) {

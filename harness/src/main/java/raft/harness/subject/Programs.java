@@ -122,7 +122,8 @@ public final class Programs implements Subject {
                         setup.killsAll(),
                         simulated.network(),
                         setup.folder(),
-                        Chapter.of(simulated)),
+                        Chapter.of(simulated),
+                        true),
                 setup.needs(),
                 Tempo.of(setup.haste().speed()),
                 setup.progress());

@@ -108,6 +108,12 @@ final class ClientSteps {
             }
             String fate = evidence.uncommitted(write);
             if (!fate.isEmpty()) {
+                // A deposed leader that accepts an unchecked append commits its own entries.
+                Step append =
+                        new AppendSteps(evidence, write.end().timeNanos()).ofFollower(write.node());
+                if (append != null && append.rule().equals(Rules.LOG_MATCHING)) {
+                    return append;
+                }
                 List<Entry> entries = writes.entriesOf(write.invocation());
                 return acknowledged(write, fate)
                         .about(entries.isEmpty() ? null : entries.getFirst());

@@ -216,8 +216,8 @@ enum Concern {
             7,
             line(
                     4,
-                    "<log>(?:\\.(?:append|extend|add|push)\\w*\\(|\\[[^\\]]*:\\] *=| *\\+=| *="
-                            + " *append\\()"),
+                    "\\b(?:raft)?logs?(?:\\.(?:append|extend|add|push)\\w*\\(|\\[[^\\]]*:\\] *=|"
+                            + " *\\+=| *= *append\\()"),
             line(3, "<prevLogTerm>|<prevLogIndex>"),
             line(-4, Clue.SAVES)),
     UNSYNCED(

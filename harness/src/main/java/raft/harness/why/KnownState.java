@@ -13,8 +13,15 @@ final class KnownState {
     static String before(Evidence evidence, Step step) {
         String node = step.node();
         Facts facts = evidence.facts();
+        boolean asks =
+                !step.messages().isEmpty()
+                        && step.messages().getLast().from().equals(node)
+                        && (step.messages().getLast().is(Kind.VOTE_REQUEST)
+                                || step.messages().getLast().is(Kind.APPEND));
+        // A request is a step of its own. An answer belongs to the message that came last.
         long began =
                 step.messages().stream()
+                        .filter(_ -> !asks)
                         .filter(
                                 sent ->
                                         sent.to().equals(node)

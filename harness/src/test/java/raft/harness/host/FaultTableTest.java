@@ -79,8 +79,7 @@ final class FaultTableTest {
                         1,
                         true,
                         ProgramSettings.PERFECT,
-                        folder,
-                        null);
+                        folder);
         try (Cluster cluster = ProgramClusters.start(settings, Needs.ALL, Tempo.TRUE, _ -> {})) {
             Map<FaultKind, String> impossible = cluster.impossible();
             assertColumn(column, _ -> impossible);

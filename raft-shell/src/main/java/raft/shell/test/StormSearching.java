@@ -167,7 +167,7 @@ final class StormSearching implements StormSearch.Observer {
         for (Finding finding : totals.findings()) {
             out.println();
             out.println("Finding " + ++number + ": " + finding.kind().words());
-            Explained explained = TestOutput.explained(finding.run().results());
+            Explained explained = TestOutput.explained(finding.run().results(), command.getErr());
             if (explained == null) {
                 say(out, "  ", finding.words());
             } else {

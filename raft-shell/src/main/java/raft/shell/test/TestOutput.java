@@ -60,7 +60,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         if (form == OutputForm.JSON) {
             printJson(results, stormCount + (program == null ? 0 : program.searchedSeeds()));
         } else {
-            Explained explained = explained(results);
+            Explained explained = explained(results, command.getErr());
             int width =
                     session == null
                             ? Integer.getInteger("raft.terminal.columns", 80)
@@ -118,11 +118,16 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         out.flush();
     }
 
-    /** Returns null unless the run has a violation. */
-    static @Nullable Explained explained(Results results) {
-        return results.verdict().equals(Outcome.VIOLATION.label())
-                ? Explained.of(Path.of(results.run()))
-                : null;
+    /** Returns null unless the run has a violation. A bug in the explanation must not hide that. */
+    static @Nullable Explained explained(Results results, PrintWriter err) {
+        try {
+            return results.verdict().equals(Outcome.VIOLATION.label())
+                    ? Explained.of(Path.of(results.run()))
+                    : null;
+        } catch (RuntimeException e) {
+            err.println("raft: the explanation crashed, please report it: " + e);
+            return null;
+        }
     }
 
     private static boolean isOfUser(Subject subject) {
@@ -131,7 +136,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
 
     void printJson(Results results, long searchedCount) {
         ObjectNode json = JsonMapper.shared().valueToTree(results);
-        Explained explained = explained(results);
+        Explained explained = explained(results, command.getErr());
         if (explained != null) {
             json.set("diagnosis", JsonMapper.shared().valueToTree(explained.diagnosis()));
         }

@@ -46,6 +46,10 @@ public final class ExplanationView {
         if (example != null && !example.events().isEmpty()) {
             addOperations(example, width, lines);
         }
+        if (!explained.proof().isEmpty()) {
+            lines.add("");
+            lines.addAll(TextLines.wrap("", explained.proof(), width));
+        }
         lines.addAll(view.details());
         lines.addAll(view.missing());
         return lines;
