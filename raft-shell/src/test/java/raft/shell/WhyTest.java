@@ -140,7 +140,7 @@ final class WhyTest {
                 .startsWith("Lost write")
                 .contains(
                         "durability (Figure 2)",
-                        "At 1.000 s, power-loss-all had cut the power of n1, n2 and n3.");
+                        "By 1.002 s, power-loss-all had cut the power of n1, n2 and n3.");
     }
 
     @Test

@@ -108,7 +108,7 @@ class ExplanationTest {
                     assertThat(why.operations())
                             .as("%s seed %d: %s", model.name(), seed, why.summary())
                             .hasSizeBetween(1, SHOWN_MOST);
-                    assertThat(why.summary()).matches("[A-Z][a-z ]+: [^()]*\\. .*");
+                    assertThat(why.summary()).matches("[A-Z][a-z ]+: [^()]*\\.\n.*");
                 }
             }
             assertThat(explained).as(model.name()).isPositive();

@@ -42,7 +42,9 @@ final class AppendSteps {
         if (unchecked != null) {
             return unchecked;
         }
-        Step follower = ofFollower(node);
+        // A wrong commit index gives wrong answers, but no crash.
+        Step append = ofFollower(node);
+        Step follower = append != null && append.rule().equals(Rules.LOG_MATCHING) ? append : null;
         Role role = facts.role(node, untilNanos - 2_000_000);
         if (follower != null || role == null || !role.isLeader()) {
             return follower;
@@ -176,13 +178,14 @@ final class AppendSteps {
                         || !append.isSure()
                         || !logs.wasSent(previous)
                         || arrivals.getOrDefault(previous, Sent.LOST) <= nanos
-                        || messages.lastSent(
-                                        node,
-                                        nanos,
+                        || messages.stream()
+                                .filter(
                                         sent ->
-                                                (sent.is(Kind.APPEND) || sent.is(Kind.VOTE_REQUEST))
+                                                sent.is(Kind.APPEND)
                                                         && sent.term() == previous.term())
-                                != null;
+                                .findFirst()
+                                .map(sent -> sent.from().equals(node))
+                                .orElse(true);
         return mayHaveIt ? null : previous;
     }
 

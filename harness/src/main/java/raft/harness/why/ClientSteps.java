@@ -54,6 +54,7 @@ final class ClientSteps {
                         this::forgottenWrite,
                         this::answeredAfterDeposition,
                         this::unconfirmedRead,
+                        this::earlyAcknowledgement,
                         () -> new AppendSteps(evidence, nanos).ofFollower(node),
                         this::unappliedWrite,
                         this::localRead)
@@ -137,7 +138,11 @@ final class ClientSteps {
                                                                         && event.node()
                                                                                 .equals(
                                                                                         write
-                                                                                                .node()))
+                                                                                                .node())
+                                                                        && event.nanos()
+                                                                                < write.end()
+                                                                                                .timeNanos()
+                                                                                        + 1_000_000_000)
                                                 != null);
         long at = write.end().timeNanos();
         return hasCommitted
@@ -172,6 +177,25 @@ final class ClientSteps {
         Call write = write();
         return write != null && evidence.wasIsolated(write)
                 ? acknowledged(write, "could not reach a majority").about(entry())
+                : null;
+    }
+
+    /** A leader lacks a write that was acknowledged, but not yet committed. */
+    private @Nullable Step earlyAcknowledgement() {
+        Call write = write();
+        Entry entry = entry();
+        Role role = facts.role(node, nanos);
+        if (write == null
+                || entry == null
+                || !write.isAcknowledged()
+                || role == null
+                || !role.isLeader()
+                || logs.has(node, entry, nanos)) {
+            return null;
+        }
+        return logs.first(entry, event -> event.deed() == Deed.COMMITS && event.nanos() <= nanos)
+                        == null
+                ? acknowledged(write, "no node had called it committed").about(entry)
                 : null;
     }
 
@@ -250,7 +274,9 @@ final class ClientSteps {
                                                 && event.entry().term() == role.term()
                                                 && event.nanos()
                                                         <= answer.invocation().timeNanos());
-        return hasCommitted || logs.events().findAny().isEmpty() || knewOfCommit()
+        Entry entry = entry();
+        boolean lacksEntry = entry != null && !logs.has(node, entry, nanos);
+        return hasCommitted || lacksEntry || logs.events().findAny().isEmpty() || knewOfCommit()
                 ? null
                 : read(
                         "%s got the read before it had shown the commit of any entry of its term %d. Until then, a leader may lag behind."

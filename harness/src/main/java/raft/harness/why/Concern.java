@@ -219,6 +219,7 @@ enum Concern {
                     "\\b(?:raft)?logs?(?:\\.(?:append|extend|add|push)\\w*\\(|\\[[^\\]]*:\\] *=|"
                             + " *\\+=| *= *append\\()"),
             line(3, "<prevLogTerm>|<prevLogIndex>"),
+            function(-4, "init|load|recover|restore"),
             line(-4, Clue.SAVES)),
     UNSYNCED(
             "writes a file, perhaps without a sync",

@@ -93,9 +93,9 @@ public record FaultSpan(
                     case RESTART -> "begun to restart";
                     default -> effect.holds(effect.nodes().getFirst());
                 };
-        return "At %s, %s had %s %s"
+        return "By %s, %s had %s %s"
                 .formatted(
-                        Words.time(askedNanos),
+                        Words.time(installedNanos),
                         kind(),
                         verb,
                         Words.list(new TreeSet<>(effect.nodes())));

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 /** Finds the symptom of a failed run and the step behind it, and puts the diagnosis together. */
 public final class Inquiry {
     private static final int POINTERS_MAX = 3;
+    private static final int RULES_NAMED = 2;
     private static final int MESSAGES_AROUND = 8;
 
     /** A judge may see a broken rule only in a message that follows the wrong answer. */
@@ -149,6 +150,9 @@ public final class Inquiry {
                         .map(one -> one.rule().name())
                         .distinct()
                         .toList();
+        if (names.size() > RULES_NAMED) {
+            return "Also broken: " + names.size() + " other rules.";
+        }
         return names.isEmpty() ? "" : "Also broken: " + String.join("; ", names) + ".";
     }
 

@@ -195,25 +195,34 @@ final class LogSteps {
                             vote.from(),
                             vote.nanos(),
                             sent -> sent.is(Kind.VOTE_REQUEST) && sent.from().equals(candidate));
+            FaultSpan ending =
+                    facts.ending(vote.from(), logs.of(entry).getFirst().nanos(), vote.nanos());
             if (request == null
                     || !logs.has(vote.from(), entry, vote.nanos())
-                    || facts.restarted(
-                            vote.from(), logs.of(entry).getFirst().nanos(), vote.nanos())) {
+                    || (ending != null && ending.isPowerLoss())) {
                 continue;
             }
             var last = logs.before(candidate, vote.nanos()).lastEntry();
-            boolean replacesIt =
+            boolean wins =
+                    messages.lastSent(
+                                    candidate,
+                                    untilNanos,
+                                    sent -> sent.is(Kind.APPEND) && sent.term() == request.term())
+                            != null;
+            boolean hasRival =
                     logs.rivals(entry)
                             .anyMatch(
                                     rival ->
-                                            rival.term() == request.term()
-                                                    && logs.of(rival)
-                                                            .getFirst()
-                                                            .node()
-                                                            .equals(candidate));
-            if (replacesIt
+                                            logs.first(
+                                                            rival,
+                                                            event -> event.node().equals(candidate))
+                                                    != null);
+            if (wins
+                    && hasRival
+                    && request.term() > entry.term()
                     && last != null
-                    && Entry.BY_AGE.compare(new Entry(last.getKey(), last.getValue()), entry) < 0) {
+                    && Entry.BY_AGE.compare(new Entry(last.getKey(), last.getValue()), entry) < 0
+                    && !logs.has(candidate, entry, Long.MAX_VALUE)) {
                 String words =
                         "%s had the committed %s, but voted for %s, which lacked it.%s"
                                 .formatted(

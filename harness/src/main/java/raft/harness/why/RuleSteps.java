@@ -110,6 +110,9 @@ final class RuleSteps {
         boolean forgot =
                 failure.rule().equals(Rules.PERSISTENT_STATE)
                         || (facts.restarted(node, since, nanos) && isForgetting(ending));
+        // After a power loss, a wrong vote may be right for what is left of the log.
+        boolean mayHaveLost =
+                failure.rule().equals(Rules.UP_TO_DATE) && ending != null && ending.isPowerLoss();
         long at =
                 shown.isEmpty()
                         ? failure.toNanos()
@@ -123,9 +126,13 @@ final class RuleSteps {
                 failure.claim(),
                 true,
                 shown,
-                forgot ? ofForgetting(ending) : concerns(),
+                forgot
+                        ? ofForgetting(ending)
+                        : mayHaveLost
+                                ? List.of(Concern.COMPARE_LOGS, Concern.UNSYNCED, SAVE)
+                                : concerns(),
                 entry(),
-                forgot ? ending : null);
+                forgot || mayHaveLost ? ending : null);
     }
 
     /** Returns whether a restart between a promise and its breach explains the breach. */
@@ -135,12 +142,24 @@ final class RuleSteps {
             return (ending != null && ending.isPowerLoss()) || !showsShorterAppend();
         }
         if (rule.equals(Rules.UP_TO_DATE)) {
-            // The vote is right for a shorter log. Only another finding shows which log it had.
-            return facts.failures().stream()
-                    .anyMatch(
-                            other ->
-                                    other.node().equals(node)
-                                            && other.rule().equals(Rules.ACKNOWLEDGED_ARE_KEPT));
+            // The vote is right for a shorter log. Only a report or another finding shows that.
+            Entry entry = entry();
+            boolean isReported =
+                    entry != null
+                            && evidence.logs()
+                                            .first(
+                                                    entry,
+                                                    event ->
+                                                            event.deed() == Logs.Deed.FORGETS
+                                                                    && event.node().equals(node))
+                                    != null;
+            return isReported
+                    || facts.failures().stream()
+                            .anyMatch(
+                                    other ->
+                                            other.node().equals(node)
+                                                    && other.rule()
+                                                            .equals(Rules.ACKNOWLEDGED_ARE_KEPT));
         }
         return rule.equals(Rules.ONE_VOTE) || rule.equals(Rules.TERMS);
     }

@@ -139,7 +139,21 @@ record Symptom(
             return wrong;
         }
         Call answer = wrong.first();
-        if (write.isAcknowledged() && !evidence.uncommitted(write).isEmpty()) {
+        Logs logs = evidence.logs();
+        boolean isReplaced =
+                wrong.seenAgain() == null
+                        && evidence.writes().entriesOf(write.invocation()).stream()
+                                .flatMap(
+                                        entry ->
+                                                logs.rivals(entry)
+                                                        .filter(
+                                                                rival ->
+                                                                        !logs.has(
+                                                                                answer.node(),
+                                                                                entry,
+                                                                                Long.MAX_VALUE)))
+                                .anyMatch(logs::isCommitted);
+        if (isReplaced || (write.isAcknowledged() && !evidence.uncommitted(write).isEmpty())) {
             return wrong.as(WrongAnswer.Kind.LOST_WRITE);
         }
         if (evidence.isOutOfTouch(answer)) {

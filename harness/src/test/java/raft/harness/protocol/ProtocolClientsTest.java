@@ -271,9 +271,7 @@ class ProtocolClientsTest {
         ScriptedNode first = node(_ -> DONE);
         ProtocolClients clients = clients(first);
         assertThat(run(clients, "write", Value.of(1))).isEqualTo("OK 1");
-        InetSocketAddress address = first.address();
-        first.close();
-        open(new ScriptedNode(address.getPort(), ScriptedNode.WELCOME, _ -> DONE));
+        first.hangUp();
         assertThat(run(clients, "write", Value.of(2))).isEqualTo("OK 2");
     }
 

@@ -93,6 +93,13 @@ final class ScriptedNode implements AutoCloseable {
     public void close() throws IOException {
         listener.close();
         join(acceptor);
+        hangUp();
+    }
+
+    /**
+     * Ends all connections, as a restart does. The port stays ours, so no other test can take it.
+     */
+    void hangUp() throws IOException {
         for (SocketChannel channel : open) {
             channel.close();
         }

@@ -177,13 +177,13 @@ final class TrueRecord {
                                         same(span.from, now - seconds(m.group(3)))
                                                 && holdsAll(span, m.group(2))));
         claims.put(
-                "At TIME, ([\\w-]+) had (?:killed|stopped|begun to restart) (.*)\\.",
+                "By TIME, ([\\w-]+) had (?:killed|stopped|begun to restart) (.*)\\.",
                 m ->
                         any(
                                 m.group(2),
                                 span ->
-                                        same(span.from, seconds(m.group(1)))
-                                                && span.from <= now + slack
+                                        span.from <= seconds(m.group(1)) + slack
+                                                && seconds(m.group(1)) <= now + slack
                                                 && span.to >= from - slack
                                                 && holdsAll(span, m.group(3))));
         claims.put(
