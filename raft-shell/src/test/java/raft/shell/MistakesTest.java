@@ -43,7 +43,7 @@ final class MistakesTest {
     @ParameterizedTest
     @CsvSource({
         "U01, broken-rule, request_vote_res",
-        "U12, lost-write, execute",
+        "U12, stale-read, execute",
         "U13, stall, replicate",
         "U14, stall, request_vote",
         "H03, stall, append_entries",

@@ -115,7 +115,7 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
                         "--budget 10m --fail-fast");
 
         assertThat(search.status()).as("%s", search).isOne();
-        assertThat(search.out()).contains("one vote per term", "--plan");
+        assertThat(search.out()).contains("voted for", "durability (Figure 2)", "--plan");
     }
 
     @Test
