@@ -13,7 +13,6 @@ import java.util.TreeSet;
  * axis. It is made of HTML, so its labels wrap in a narrow window.
  */
 final class SequencePicture {
-    private static final double LATE_SECONDS = 0.02;
 
     private record Row(double seconds, String html) {}
 
@@ -57,16 +56,9 @@ final class SequencePicture {
     private void arrow(Diagnosis.Message message) {
         double from = place(message.from());
         double to = place(message.to());
-        Double arrived = message.arrived();
-        String fate =
-                arrived == null
-                        ? " (lost)"
-                        : arrived - message.seconds() > LATE_SECONDS
-                                ? " (arrives at " + Diagnosis.time(arrived) + ")"
-                                : "";
         String kind =
                 (from < to ? "right" : "left")
-                        + (arrived == null ? " lost" : "")
+                        + (message.arrived() == null ? " lost" : "")
                         + (message.isProof() ? " proof" : "");
         rows.add(
                 new Row(
@@ -74,7 +66,7 @@ final class SequencePicture {
                         label(
                                         (from + to) / 2,
                                         message.isProof() ? "proof" : "",
-                                        message.words() + fate,
+                                        message.words() + message.fate(),
                                         message.content())
                                 + String.format(
                                         Locale.ROOT,

@@ -115,7 +115,17 @@ public record Diagnosis(
             String to,
             String words,
             String content,
-            boolean isProof) {}
+            boolean isProof) {
+        private static final double LATE_SECONDS = 0.02;
+
+        /** Returns a remark to put after the words, if the message was lost or came late. */
+        public String fate() {
+            if (arrived == null) {
+                return " (lost)";
+            }
+            return arrived - seconds > LATE_SECONDS ? " (arrives " + time(arrived) + ")" : "";
+        }
+    }
 
     /**
      * An exception in the nodes' output.

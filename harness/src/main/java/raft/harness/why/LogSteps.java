@@ -111,16 +111,7 @@ final class LogSteps {
                 String words =
                         "%s had the committed %s, but one of term %d in its place after a restart."
                                 .formatted(node, drop.entry(), rival.term());
-                return Step.likely(
-                                node,
-                                drop.nanos(),
-                                Rules.PERSISTENT_STATE,
-                                words,
-                                Concern.LOAD,
-                                Concern.SAVE,
-                                Concern.TRUNCATE)
-                        .about(drop.entry())
-                        .after(facts.ending(node, gain.nanos(), drop.nanos()));
+                return wronglyRestored(gain, drop, words);
             }
         }
         return null;
@@ -163,16 +154,21 @@ final class LogSteps {
         String words =
                 "%s had removed %s at %s, but has it again after a restart."
                         .formatted(node, drop.entry(), Words.time(drop.nanos()));
+        return wronglyRestored(drop, again, words);
+    }
+
+    /** A restart between two events of a node has undone the first of them. */
+    private Step wronglyRestored(Event before, Event after, String words) {
         return Step.likely(
-                        node,
-                        again.nanos(),
+                        after.node(),
+                        after.nanos(),
                         Rules.PERSISTENT_STATE,
                         words,
                         Concern.LOAD,
                         Concern.SAVE,
                         Concern.TRUNCATE)
-                .about(drop.entry())
-                .after(facts.ending(node, drop.nanos(), again.nanos()));
+                .about(before.entry())
+                .after(facts.ending(after.node(), before.nanos(), after.nanos()));
     }
 
     /** A node has a committed entry, and elects a leader that lacks it. */

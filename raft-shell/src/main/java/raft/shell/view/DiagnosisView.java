@@ -13,9 +13,6 @@ public final class DiagnosisView {
 
     private static final int EXCEPTIONS_ON_SCREEN = 2;
 
-    /** A message that takes longer than this is shown with its arrival. */
-    private static final double LATE_SECONDS = 0.1;
-
     /**
      * @param need 0 if the lines must stay. If the screen is full, the highest numbers go first
      */
@@ -119,13 +116,6 @@ public final class DiagnosisView {
     }
 
     private String line(Diagnosis.Message message) {
-        Double arrived = message.arrived();
-        String fate =
-                arrived == null
-                        ? " (lost)"
-                        : arrived - message.seconds() > LATE_SECONDS
-                                ? " (arrives " + Diagnosis.time(arrived) + ")"
-                                : "";
         String sent =
                 time(message.seconds())
                         + " "
@@ -134,7 +124,7 @@ public final class DiagnosisView {
                         + message.to()
                         + " "
                         + message.words();
-        return TextLines.fit(sent, width - fate.length()) + fate;
+        return TextLines.fit(sent, width - message.fate().length()) + message.fate();
     }
 
     private static String time(double seconds) {
