@@ -111,6 +111,14 @@ def ballot(self, m):
     }
 
     @Test
+    void aVoteThatIsSavedIsNotCalledUnsaved() throws IOException {
+        String saved = GO.replace("args.CandidateId\n", "args.CandidateId\n\t\trf.persist()\n");
+
+        assertThat(pointers("raft.go", GO, Map.of()).of(Concern.UNSAVED_VOTE).line()).isEqualTo(8);
+        assertThat(pointers("raft.go", saved, Map.of()).of(Concern.UNSAVED_VOTE)).isNull();
+    }
+
+    @Test
     void testsAndOtherPeoplesCodeAreLeftOut() throws IOException {
         for (String name :
                 new String[] {
