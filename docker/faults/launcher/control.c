@@ -5,6 +5,7 @@
  *               Each new FAILURE other than 0 makes one sync fail.
  *   seen        the answer to a new NUMBER: NUMBER PROCESSES PROCESSES_WITH_THIS_CLOCK WALL_READS MONOTONIC_READS SLOWED FAILED
  *               Only readings of a wrong clock count. A failed sync renews the answer, because the program may end at once.
+ *   synced      the files that the program has synced last, and when: INODE:SECOND...
  *   problem     why the launcher cannot work
  *   true-clock  why the program keeps the true time, whatever is wanted. This also holds for later starts with this folder.
  */
@@ -56,6 +57,10 @@ void control_complain(const char *problem) {
 
 void control_refuse_clocks(const char *reason) {
   write_line("true-clock", reason);
+}
+
+void control_tell_synced(const char *files) {
+  write_line("synced", files);
 }
 
 void control_answer(void) {

@@ -197,6 +197,7 @@ extern const char *control_folder;
 void control_begin(void);
 void control_read(void);
 void control_answer(void);
+void control_tell_synced(const char *files);
 void control_complain(const char *problem);
 void control_refuse_clocks(const char *reason);
 

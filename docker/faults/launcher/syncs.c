@@ -1,11 +1,26 @@
-/* Delays syncs, or makes them fail. A thread waits before its sync begins, so a power loss in that time loses the data. */
+/*
+ * Delays syncs, or makes them fail, and notes which files get them.
+ * A thread waits before its sync begins, so a power loss in that time loses the data.
+ */
 #include "launcher.h"
+
+#include <sys/stat.h>
+
+#define SYNCED_COUNT 32
+/* Two numbers and two separators */
+#define SYNCED_TEXT_SIZE 44
+
+struct synced_file {
+  ino_t inode;
+  time_t second;
+};
 
 long syncs_slowed;
 long syncs_failed;
 static int64_t delay;
 static bool all_fail;
 static bool next_fails;
+static struct synced_file synced[SYNCED_COUNT];
 
 static void fail_if_wanted(struct thread *thread) {
   if (!all_fail && !next_fails) {
@@ -41,7 +56,38 @@ void syncs_fail_next(bool fails) {
   next_fails = fails;
 }
 
+static void report_synced(void) {
+  char line[SYNCED_COUNT * SYNCED_TEXT_SIZE] = "";
+  size_t length = 0;
+  for (int i = 0; i < SYNCED_COUNT && synced[i].inode; i++) {
+    length += snprintf(line + length, sizeof line - length, "%lu:%ld ", (unsigned long)synced[i].inode, (long)synced[i].second);
+  }
+  control_tell_synced(line);
+}
+
+/* Keeps the files that were synced last. An inode stays the same if its file is renamed. */
+static void note_file(struct thread *thread) {
+  char path[PATH_MAX];
+  struct stat file;
+  snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->id, (int)machine_argument(thread, 0));
+  if (machine_call(thread) == SYS_msync || stat(path, &file) || !S_ISREG(file.st_mode)) {
+    return;
+  }
+  struct synced_file *place = synced;
+  for (struct synced_file *other = synced; other < synced + SYNCED_COUNT && place->inode != file.st_ino; other++) {
+    if (other->inode == file.st_ino || other->second < place->second) {
+      place = other;
+    }
+  }
+  time_t now = true_time(CLOCK_REALTIME) / SECOND;
+  if (place->inode != file.st_ino || place->second != now) {
+    *place = (struct synced_file){file.st_ino, now};
+    report_synced();
+  }
+}
+
 void syncs_start(struct thread *thread) {
+  note_file(thread);
   if (!delay) {
     fail_if_wanted(thread);
     return;

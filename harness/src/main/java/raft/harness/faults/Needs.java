@@ -7,7 +7,7 @@ import java.util.List;
  * its run does not need.
  *
  * @param clocks the launcher, for wrong clocks
- * @param syncs the launcher, for slow and failing syncs
+ * @param syncs the launcher, for slow and failing syncs, and to see which files a node syncs
  * @param files access to the node's files
  * @param power a filesystem whose power can be cut
  * @param relay that the lab carries the packets between the nodes, where it can
@@ -37,7 +37,11 @@ public record Needs(boolean clocks, boolean syncs, boolean files, boolean power,
                         .toList();
         return new Needs(
                 actions.stream().anyMatch(action -> action instanceof FaultAction.Clock),
-                actions.stream().anyMatch(action -> action instanceof FaultAction.OfSyncs),
+                actions.stream()
+                        .anyMatch(
+                                action ->
+                                        action instanceof FaultAction.OfSyncs
+                                                || action instanceof FaultAction.LogDamage),
                 actions.stream()
                         .anyMatch(
                                 action ->

@@ -95,4 +95,29 @@ final class DamageScriptTest {
         assertThat(run("wipe", 1, "")).isZero();
         assertThat(data.toFile().list()).containsExactlyInAnyOrder("settings", ".joins");
     }
+
+    /** The log was changed at second 100, and two other files just after it. */
+    private void writeGossipAndSyncTheLog(long syncSecond) throws IOException {
+        Files.delete(data.resolve("preallocated")); Files.setLastModifiedTime(log, FileTime.fromMillis(100_000));
+        for (String name : new String[] {"gossip", "output"}) {
+            Files.setLastModifiedTime(
+                    Files.writeString(data.resolve(name), "text"),
+                    FileTime.fromMillis(syncSecond == 100 ? 101_000 : 200_000));
+        }
+        Files.writeString(
+                Files.createDirectories(own.resolve("launcher")).resolve("synced"),
+                Files.getAttribute(log, "unix:ino") + ":" + syncSecond + " \n");
+    }
+
+    @Test
+    void damagePrefersTheFileThatTheNodeSyncs() throws Exception {
+        writeGossipAndSyncTheLog(100);
+        assertLeaves("cut", 1, "abcde");
+    }
+
+    @Test
+    void nodeThatHasStoppedSyncingMayHaveItsLogElsewhere() throws Exception {
+        writeGossipAndSyncTheLog(99);
+        assertLeaves("cut", 1, "abcdef\0\0\0\0");
+    }
 }
