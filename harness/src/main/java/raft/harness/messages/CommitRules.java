@@ -29,6 +29,15 @@ final class CommitRules {
         this.calibration = calibration;
     }
 
+    /**
+     * Returns how many voters must have an entry that is committed. Half of four or six is enough,
+     * because every majority that elects a leader includes one of them. Some libraries make use of
+     * that.
+     */
+    static int quorum(int voterCount) {
+        return voterCount <= 2 ? voterCount / 2 + 1 : Math.ceilDiv(voterCount, 2);
+    }
+
     /** Returns the highest index that any node may count as committed. */
     long highest() {
         Said committing = furthest == null ? null : furthest.committing;
@@ -38,7 +47,7 @@ final class CommitRules {
     /** Notes that a follower may have acknowledged the entries up to an index. */
     void acknowledged(Reign reign, ObservedNode follower, long index) {
         reign.acknowledged.merge(follower, index, Math::max);
-        long onMajority = heldBy(reign, reigns.majority());
+        long onMajority = heldBy(reign, quorum(reigns.voters.size()));
         // An entry that every node has is safe, whatever its term.
         rightful =
                 Math.max(
@@ -90,7 +99,7 @@ final class CommitRules {
 
     private void tooEarly(Reign reign, Said append, long index) {
         long count = 1 + reign.acknowledged.values().stream().filter(has -> has >= index).count();
-        boolean counted = count >= reigns.majority();
+        boolean counted = count >= quorum(reigns.voters.size());
         long entryTerm = reign.termAt(index);
         String words =
                 counted

@@ -317,7 +317,7 @@ public final class StepRules {
                             + " by counting replicas");
         }
         long missing = nodes.stream().filter(one -> one.state.lacks(index, term)).count();
-        if (nodes.size() - missing <= nodes.size() / 2) {
+        if (nodes.size() - missing < CommitRules.quorum(nodes.size())) {
             rules.broken(
                     Rules.COMMITTED_ON_MAJORITY,
                     node.name,

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.stream.IntStream;
+
 /** Each test begins after {@link Scene#calm}: n1 leads term 1, and three entries are committed. */
 class RaftMessagesTest {
     private final Scene scene = Scene.calm(true);
@@ -466,5 +468,11 @@ one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted
                         + " where n1 had committed another one in term 1",
                 "state machine safety (§5.4.3): n4 leads term 2 and has committed an entry of term"
                         + " 2 at index 4, where n1 had committed another one in term 1");
+    }
+
+    @Test
+    void halfOfAnEvenClusterMayCommitBecauseEveryElectionMeetsIt() {
+        assertThat(IntStream.rangeClosed(1, 7).map(CommitRules::quorum))
+                .containsExactly(1, 2, 2, 2, 3, 3, 4);
     }
 }
