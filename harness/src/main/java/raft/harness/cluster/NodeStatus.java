@@ -100,6 +100,11 @@ public record NodeStatus(
         return new NodeStatus(node, false, "", 0, null, 0, 0, 0, "");
     }
 
+    /** Returns whether {@link #commitIndex} is known. */
+    public boolean reportsCommit() {
+        return reachable && (commitIndex > 0 || json.contains("\"commitIndex\""));
+    }
+
     public boolean isLeader() {
         return role.equals("leader");
     }

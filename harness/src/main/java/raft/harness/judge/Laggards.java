@@ -51,17 +51,12 @@ public final class Laggards {
         members.forEach(node -> highestIndex = Math.max(highestIndex, node.commitIndex()));
         long movedNanos = isQuiet && wasQuiet && highestIndex > before ? nanos - lastNanos : 0;
         for (NodeStatus node : members) {
-            if (reportsCommit(node)) {
+            if (node.reportsCommit()) {
                 observed(nanos, node, movedNanos);
             }
         }
         lastNanos = nanos;
         wasQuiet = isQuiet;
-    }
-
-    private static boolean reportsCommit(NodeStatus node) {
-        return node.reachable()
-                && (node.commitIndex() > 0 || node.json().contains("\"commitIndex\""));
     }
 
     private void observed(long nanos, NodeStatus node, long movedNanos) {

@@ -54,12 +54,15 @@ public final class StatusView {
                 continue;
             }
             String leader = node.leader();
-            table.cell(Long.toString(node.term()));
+            table.cell(node.termIsCounted() ? "-" : Long.toString(node.term()));
             table.cell(word(json, "votedFor"));
             table.cell(leader == null ? "-" : leader);
             table.cell(range(json, node.lastIndex()));
-            table.cell(Long.toString(node.commitIndex()));
-            table.cell(Long.toString(node.appliedIndex()));
+            table.cell(node.reportsCommit() ? Long.toString(node.commitIndex()) : "-");
+            table.cell(
+                    node.reportsCommit() && !json.path("appliedIndex").isNull()
+                            ? Long.toString(node.appliedIndex())
+                            : "-");
             table.cell(word(json, "durableIndex"));
             table.cell(
                     clock(node.clock()), text -> text.contains("ok") ? text : paint.unsure(text));

@@ -120,4 +120,26 @@ final class StatusViewTest {
         assertThat(StatusView.lines(List.of(cut), 60, Paint.of(false)))
                 .anyMatch(line -> line.endsWith("no n2"));
     }
+
+    @Test
+    void whatAClientDidNotReportIsNotShownAsZero() {
+        var bare =
+                new NodeStatus("n1", true, "leader", 1, "n1", 0, 0, 0, List.of(), null, "{}", true);
+        var commits =
+                new NodeStatus(
+                        "n2",
+                        true,
+                        "follower",
+                        1,
+                        "n1",
+                        7,
+                        7,
+                        7,
+                        "{\"commitIndex\":7,\"appliedIndex\":null,\"lastIndex\":null}");
+
+        List<String> lines = StatusView.lines(List.of(bare, commits), 120, Paint.of(false));
+
+        assertThat(lines.get(1).replace("n1", "")).doesNotContainPattern("[0-9]");
+        assertThat(lines.get(2)).containsOnlyOnce("7");
+    }
 }
