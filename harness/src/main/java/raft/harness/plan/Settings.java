@@ -136,10 +136,32 @@ public record Settings(
                 members,
                 slower,
                 new Faults(faults.names, faults.choice, length),
-                asked.time() != null || length == null
-                        ? time
-                        : longer(time, length.multipliedBy(2L * requestCount).plusSeconds(2)),
+                asked.time() != null || length == null ? time : longer(time, timeFor(length)),
                 seed);
+    }
+
+    /** Returns the time in which each kind of fault and its pause can have this length. */
+    private Duration timeFor(Duration length) {
+        return length.multipliedBy(2L * faults.choice.requests().size()).plusSeconds(2);
+    }
+
+    /**
+     * Says so if the time limit makes the faults much shorter than they should be; otherwise "".
+     */
+    public String whyShorterFaults() {
+        Duration length = faults.length;
+        if (length == null
+                || plan() != null
+                || isStorm()
+                || faults.choice.requests().isEmpty()
+                || timeFor(length).compareTo(time.multipliedBy(3).dividedBy(2)) <= 0) {
+            return "";
+        }
+        return "in %s, the faults are shorter than %s; for that length, use --time-limit %s or fewer kinds of faults"
+                .formatted(
+                        ShellWords.seconds(time),
+                        ShellWords.seconds(length),
+                        ShellWords.seconds(timeFor(length)));
     }
 
     private Load loadAt(Pace pace) {
@@ -171,7 +193,10 @@ public record Settings(
         if (!load.workload().equals(earlier.load.workload())) {
             ShellWords.add(words, "--workload", load.workload());
         }
-        if (faults.length != null && earlier.faults.length == null) {
+        if (faults.length != null
+                && earlier.faults.length == null
+                && !isStorm()
+                && whyShorterFaults().isEmpty()) {
             ShellWords.add(words, "--fault-length", ShellWords.seconds(faults.length));
         }
         if (!time.equals(earlier.time)) {

@@ -126,6 +126,9 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
                                 + String.join(", ", lost));
             }
         }
+        if (!settings.whyShorterFaults().isEmpty()) {
+            progress.accept(settings.whyShorterFaults());
+        }
         FaultPlan drawn =
                 FaultPlan.generate(
                         settings.seed(),

@@ -118,4 +118,18 @@ final class SettingsTest {
         assertThat(adapted.faults().length()).isNull();
         assertThat(words(adapted)).doesNotContain("--faults");
     }
+
+    @Test
+    void faultsThatDoNotFitIntoTheTimeLimitAreNotAnnounced() {
+        Asked open = faults("partition,kill");
+        Settings first =
+                of(
+                        new Asked(open.clients(), open.faults(), Duration.ofSeconds(40), null),
+                        Policy.STORE);
+        Settings adapted = first.adaptedTo(SLOW);
+
+        assertThat(adapted.changesSince(first)).doesNotContain("--fault-length");
+        assertThat(adapted.whyShorterFaults()).contains("shorter than 54s", "--time-limit 218s");
+        assertThat(of(open, Policy.STORE).adaptedTo(SLOW).whyShorterFaults()).isEmpty();
+    }
 }
