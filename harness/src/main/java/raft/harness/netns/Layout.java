@@ -36,6 +36,7 @@ record Layout(Path work, Layers layers, long limitBytes, NodeUser user) {
         for (LocalNode node : nodes) {
             folders.addPathsIn(node.command());
             node.environment().values().forEach(folders::addPathsIn);
+            node.files().values().forEach(folders::addPathsIn);
         }
         folders.addTargetsOfLinks();
         return new Layout(

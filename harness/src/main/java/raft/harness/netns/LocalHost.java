@@ -37,12 +37,14 @@ final class LocalHost implements NodeHost {
     /**
      * Creates the namespaces, and their link to the process {@code outer}.
      *
+     * @param hostName "" to keep that of the machine
      * @param link the name of the link's other end
      * @param variables what the scripts of {@link LocalDisk} read
      * @param tools the folder with the fault tools
      */
     LocalHost(
             LocalNode node,
+            String hostName,
             long outer,
             String link,
             Map<String, String> variables,
@@ -58,7 +60,7 @@ final class LocalHost implements NodeHost {
                         node.name(),
                         Stream.concat(
                                         Namespaces.enter(outer).stream(),
-                                        Stream.of("unshare", "--net", "--mount", "--ipc"))
+                                        Stream.of("unshare", "--net", "--mount", "--ipc", "--uts"))
                                 .toList(),
                         variables);
         this.disk = new LocalDisk(shell, layout, tools, needs.power());
@@ -74,6 +76,19 @@ final class LocalHost implements NodeHost {
                         + node.address()
                         + "/24 dev eth0\nlink set eth0 up\nLINKS",
                 COMMAND_MILLIS);
+
+        if (!hostName.isEmpty()) {
+            shell.check("hostname " + hostName, COMMAND_MILLIS);
+        }
+        if (!node.files().isEmpty()) {
+            shell.check(
+                    "(umask 022 && %s) && chown -R %s %s"
+                            .formatted(
+                                    node.writeFiles(),
+                                    layout.user().owner(),
+                                    LocalHosts.FILES_FOLDER),
+                    COMMAND_MILLIS);
+        }
 
         String control = LocalDisk.SCRATCH + "/launcher";
         boolean launches = needs.launcher() && tools.value() != null;

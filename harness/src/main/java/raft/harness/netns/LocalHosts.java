@@ -33,6 +33,9 @@ public final class LocalHosts implements Hosts {
     /** A folder of its own for each node, which survives restarts. */
     public static final String DATA_FOLDER = LocalDisk.DATA;
 
+    /** The folder with a node's configuration files. No disk fault reaches it. */
+    public static final String FILES_FOLDER = LocalDisk.SCRATCH + "/files";
+
     /** These addresses exist only inside the lab's namespaces. */
     static final String SUBNET = "10.9.0.";
 
@@ -107,7 +110,14 @@ public final class LocalHosts implements Hosts {
                 "127.0.0.1 localhost "
                         + Files.readString(Path.of("/proc/sys/kernel/hostname"))
                         + nodes.stream()
-                                .map(node -> node.address() + " " + node.name() + "\n")
+                                .map(
+                                        node ->
+                                                node.address()
+                                                        + " "
+                                                        + node.name()
+                                                        + " "
+                                                        + String.join(" ", node.aliases(nodes))
+                                                        + "\n")
                                 .collect(Collectors.joining());
         Map<String, String> variables =
                 Map.of(
@@ -139,6 +149,7 @@ public final class LocalHosts implements Hosts {
                             () ->
                                     new LocalHost(
                                             node,
+                                            node.hostName(nodes),
                                             outer.pid(),
                                             link,
                                             variables,

@@ -26,6 +26,7 @@ public final class Namespaces {
                     "--net",
                     "--mount",
                     "--ipc",
+                    "--uts",
                     "--pid",
                     "--fork",
                     "--kill-child");
@@ -47,6 +48,7 @@ public final class Namespaces {
                 "--net",
                 "--mount",
                 "--ipc",
+                "--uts",
                 "--pid",
                 "--preserve-credentials");
     }

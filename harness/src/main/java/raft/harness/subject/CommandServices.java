@@ -26,6 +26,7 @@ final class CommandServices {
 """
 mkdir -p "$1" "$2" && cd "$1" || exit
 [ -e "$2.copied" ] || { tar -C %s --exclude=./histories --exclude=./.git -cf - . | tar -xf - && { sync -f . || sync; } && : >"$2.copied"; } || exit
+eval "$4" || exit
 exec sh -c "$3"
 """
                     .formatted(SOURCE);
@@ -61,9 +62,17 @@ exec sh -c "$3"
                             node.name(),
                             workingFolder.toString(),
                             dataFolder,
-                            node.command())
+                            node.command(),
+                            node.writeFiles())
                     .map(CommandServices::literal)
                     .forEach(command::add);
+            if (!node.hostName(nodes).isEmpty()) {
+                service.put("hostname", node.hostName(nodes));
+            }
+            node.aliases(nodes)
+                    .forEach(
+                            service.putObject("networks").putObject("default").putArray("aliases")
+                                    ::add);
             service.putArray("expose").add(node.port());
             ObjectNode environment = service.putObject("environment").put("PYTHONUNBUFFERED", "1");
             node.environment().forEach((name, value) -> environment.put(name, literal(value)));

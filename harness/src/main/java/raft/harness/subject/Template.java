@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Fills in the placeholders of one option, such as "--id {index} --peers {peers}". docs/sockets.md
@@ -30,18 +31,31 @@ final class Template {
     /** Possessive, because Java matches other repeated groups by recursion. */
     private static final Pattern SUM = Pattern.compile("(?![0-9]++\\z)\\w++(?:[-+*]\\w++)*+");
 
+    private static final Pattern FILE = Pattern.compile("file:([^{}]++)");
+    private static final Pattern FILE_IN_TEXT = Pattern.compile("(?<!\\$)\\{" + FILE + "}");
+
+    /** In a file, other words in braces belong to the file's own language. */
+    private static final Pattern OWN_WORD =
+            Pattern.compile("\\b(index|number|count|port|name|host|data)\\b");
+
     private static final String USUAL_ITEM = "127.0.0.1:{port}";
     private static final String KNOWN =
-            "{index}, {number}, {name}, {port}, {host}, {data}, {count}, {all}, {peers}, or a sum"
-                    + " such as {7000+index}";
+            "{index}, {number}, {name}, {port}, {host}, {data}, {count}, {all}, {peers},"
+                    + " {file:NAME}, or a sum such as {7000+index}";
 
     /**
      * What the placeholders mean.
      *
      * @param port the template of the port for clients
      * @param hosts the address of each node
+     * @param files where a node finds its copy of each file that {@code {file:NAME}} may name
      */
-    record Cluster(List<String> names, List<String> hosts, String port, String dataFolder) {}
+    record Cluster(
+            List<String> names,
+            List<String> hosts,
+            String port,
+            String dataFolder,
+            Map<String, String> files) {}
 
     /** A text, and for each of its opening braces the position of the closing one, or -1. */
     private record Text(String characters, int[] closing) {
@@ -68,6 +82,7 @@ final class Template {
 
     private final Cluster cluster;
     private final String option;
+    private final boolean isFile;
     private final Map<Integer, Integer> ports = new HashMap<>();
 
     /** Nested lists ask for the same values many times. */
@@ -80,6 +95,21 @@ final class Template {
      * @param option names the text in messages
      */
     Template(Cluster cluster, String option) {
+        this(cluster, option, false);
+    }
+
+    /** Returns the template for the text of a configuration file. */
+    static Template ofFile(Cluster cluster, String name) {
+        return new Template(cluster, name, true);
+    }
+
+    /** Returns the names in the placeholders {@code {file:NAME}} of a text. */
+    static Stream<String> files(String text) {
+        return FILE_IN_TEXT.matcher(text).results().map(found -> found.group(1));
+    }
+
+    private Template(Cluster cluster, String option, boolean isFile) {
+        this.isFile = isFile;
         this.cluster = cluster;
         this.option = option;
         this.lengths = new int[cluster.names.size()];
@@ -160,7 +190,13 @@ final class Template {
                 list(text, list, index, depth + 1);
                 return true;
             }
-            if (text.matcher(SUM, from, to).matches()) {
+            Matcher file = text.matcher(FILE, from, to);
+            if (file.matches() && cluster.files.containsKey(file.group(1))) {
+                add(cluster.files.get(file.group(1)));
+                return true;
+            }
+            if (text.matcher(SUM, from, to).matches()
+                    && (!isFile || text.matcher(OWN_WORD, from, to).find())) {
                 Use use = new Use(text.characters.substring(from, to), index);
                 add(values.computeIfAbsent(use, Template.this::value));
                 return true;

@@ -8,12 +8,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
+import java.util.Map;
 
 final class TemplateTest {
     private static String filled(String text, String port) {
         return new Template(
                         new Template.Cluster(
-                                List.of("n1", "n2", "n3"), List.of("h1", "h2", "h3"), port, "/d"),
+                                List.of("n1", "n2", "n3"),
+                                List.of("h1", "h2", "h3"),
+                                port,
+                                "/d",
+                                Map.of()),
                         "--run")
                 .filled(text, 1);
     }
@@ -67,7 +72,8 @@ final class TemplateTest {
     void valuesOfARepeatedOptionShareTheLimit() {
         Template variables =
                 new Template(
-                        new Template.Cluster(List.of("n1", "n2"), List.of("h1", "h2"), "1", "/d"),
+                        new Template.Cluster(
+                                List.of("n1", "n2"), List.of("h1", "h2"), "1", "/d", Map.of()),
                         "--env");
         String value = "x".repeat(60_000);
 
