@@ -23,6 +23,7 @@
     <module>raft-node</module>
     <module>harness/checker</module>
     <module>harness/checker-junit</module>
+    <module>harness/client-kit</module>
     <module>harness</module>
     <module>raft-shell</module>
     <module>raft-shell/bench</module>

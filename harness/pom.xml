@@ -22,6 +22,12 @@
       <artifactId>raft-checker</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- The harness only puts this jar on the class path of clients. -->
+    <dependency>
+      <groupId>raftlab</groupId>
+      <artifactId>raft-client-kit</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

@@ -9,6 +9,9 @@
     def status(node): ...                # optional; returns {"role": "leader", ...}
     def members(node): ...               # optional, with add_member(node, other) and remove_member(node, other)
     def transfer_leader(node, other): ...  # optional
+    def after_first_start(node): ...     # optional; sets the cluster up, once; what it returns becomes node.secret
+    def after_each_start(node): ...      # optional
+    def is_ready_to_serve(node): ...     # optional
     def decode(data): ...                # optional; returns the first message between nodes and its length, or None for "more, please"
 
     raftlab.serve()
@@ -29,7 +32,8 @@ from raftlab_traffic import Traffic, is_refused
 
 TYPE_CHECKING = False  # Importing 'typing' would slow down the start of every client.
 if TYPE_CHECKING:
-    from typing import Any, Callable
+    from typing import Any, Callable, TypeVar
+    Kept = TypeVar("Kept")
 
 # The answers for the lab get a channel of their own, so that print() cannot disturb them.
 _answers = os.fdopen(os.dup(1), "w")
@@ -37,10 +41,15 @@ os.dup2(2, 1)
 
 _NOT_SUPPORTED, _DID_NOT_HAPPEN, _MAY_HAVE_HAPPENED, _OTHER_VALUE, _ABORTED = 10, 11, 13, 22, 30
 _TIMEOUT_SECONDS = 2.0
+_CLOSE_SECONDS = 0.2
 _RAW_BYTES_MAX = 300
 _UNUSED_KEY = "1999999999"  # No workload writes this key.
 _OPERATIONS = ("read", "write", "cas", "txn", "status")
 _ADMIN = ("members", "add_member", "remove_member", "transfer_leader")
+_STEPS = ("after_first_start", "after_each_start", "is_ready_to_serve")
+
+# What the lab has told about the whole cluster: "addresses" and "secret".
+_cluster: dict[str, Any] = {}
 
 
 class NotLeader(Exception):
@@ -59,6 +68,10 @@ class NotSupported(Exception):
     """The store has no such operation."""
 
 
+class _Unsent(Exception):
+    """The request has failed before the user's function got it."""
+
+
 class _TimeIsUp(BaseException):
     """Not an Exception, so that the retry loop of a client library does not catch it."""
 
@@ -74,11 +87,52 @@ class Node:
         self.host: str = host
         self.port = int(port)
         self.address = (self.host, self.port)
+        self.answer_headers: dict[str, str] = {}  # Of the last HTTP answer, with the names in lower case.
         self._socket: socket.socket | None = None
         self._unread = b""
         self._raw = b""  # The end of what the node has answered to the current request.
         self._answer_may_be_cut = False  # Whether the last HTTP answer was a success with neither a text nor a length.
         self._tells_missing_keys_clearly = False
+        self._kept: Any = None
+        self._factory: Callable[[], Any] | None = None
+
+    @property
+    def all(self) -> list[Node]:
+        """All nodes, including those that are not members at the moment."""
+        return [Node({"node_id": name, "node_ids": self.names, "address": _cluster["addresses"][name]}) for name in self.names]
+
+    @property
+    def secret(self) -> str | None:
+        """What after_first_start has returned."""
+        return _cluster.get("secret")
+
+    def keep(self, factory: Callable[[], Kept]) -> Kept:
+        """Returns an object that lives from request to request. After an error with an unknown outcome, the factory makes a new one."""
+        self._factory = factory
+        if self._kept is None:
+            self._kept = factory()
+        kept: Kept = self._kept
+        return kept
+
+    def _keep_again(self) -> None:
+        """Comes before the user's function, so a failure proves that the request was not sent."""
+        try:
+            if self._factory:
+                self.keep(self._factory)
+        except Exception as error:
+            raise _Unsent(f"{type(error).__name__}: {error}") from error
+
+    def _close_kept(self) -> None:
+        kept, self._kept = self._kept, None
+        try:
+            try:
+                # A library may say goodbye to a node that does not answer.
+                signal.setitimer(signal.ITIMER_REAL, _CLOSE_SECONDS)
+                kept.close()
+            finally:
+                signal.setitimer(signal.ITIMER_REAL, 0)
+        except (Exception, _TimeIsUp):
+            pass  # It has no such method, or is of no use any more.
 
     def connect(self) -> socket.socket:
         """Returns the connection to the node. After an error, the next request gets a new one."""
@@ -113,13 +167,14 @@ class Node:
         self.send(line.encode() + b"\n")
         return self.receive_line()
 
-    def http(self, method: str, path: str, body: str | None = None) -> tuple[int, str]:
+    def http(self, method: str, path: str, body: str | None = None, headers: dict[str, str] | None = None) -> tuple[int, str]:
         """Sends one request, and returns the status and the text of the answer. Follows no redirect."""
         import raftlab_http
-        status, text, has_length = raftlab_http.request(self.host, self.port, method, path, body)
-        self._raw = f"{status} {text}".encode()[:_RAW_BYTES_MAX]
-        self._answer_may_be_cut = status // 100 == 2 and not text and not has_length
-        return status, text
+        answer = raftlab_http.request(self.host, self.port, method, path, body, headers or {})
+        self.answer_headers = answer.headers
+        self._raw = raftlab_http.without_secrets(f"{answer.status} {answer.text}").encode()[:_RAW_BYTES_MAX]
+        self._answer_may_be_cut = answer.status // 100 == 2 and not answer.text and not answer.has_length
+        return answer.status, answer.text
 
     def _read_more(self) -> None:
         data = self.connect().recv(65536)
@@ -190,6 +245,7 @@ def _transact(function: Callable[..., Any], node: Node, steps: list[list[Any]]) 
 
 def _carry_out(function: Callable[..., Any], node: Node, request: dict[str, Any]) -> dict[str, Any]:
     kind = request["type"]
+    node._keep_again()
     if kind == "txn":
         return _transact(function, node, request["txn"])
     if kind in _ADMIN and "node" in request:
@@ -198,6 +254,10 @@ def _carry_out(function: Callable[..., Any], node: Node, request: dict[str, Any]
     if kind == "read":
         return {"type": "read_ok", "value": _read(function, node, _text(request["key"]))}
     result = function(node, *(_text(request[field]) for field in ("key", "value", "from", "to") if field in request))
+    if kind == "after_first_start":
+        return {"type": kind + "_ok", "secret": result if isinstance(result, str) else None}
+    if kind in _STEPS:
+        return {"type": kind + "_ok", "ready": bool(result)}
     if kind == "members":
         return {"type": "members_ok", "members": list(result)}
     if kind == "status":
@@ -228,6 +288,10 @@ def _answer(function: Callable[..., Any], node: Node, request: dict[str, Any], t
     except (Exception, _TimeIsUp) as error:
         node.close()  # A late answer must not be taken for that of the next request.
         words = "no answer in time" if isinstance(error, _TimeIsUp) else f"{type(error).__name__}: {error}".rstrip(": ")
+        if isinstance(error, _Unsent):
+            return _error(_DID_NOT_HAPPEN, str(error))
+        if not isinstance(error, (NotSupported, Aborted, NotLeader)):
+            node._close_kept()
         if isinstance(error, (NotSupported, Aborted)):
             return _error(_ABORTED if isinstance(error, Aborted) else _NOT_SUPPORTED, words)
         if isinstance(error, NotLeader) or traffic.proves_unsent(error):
@@ -257,16 +321,21 @@ def serve(**functions: Any) -> None:
     for line in sys.stdin:
         message = json.loads(line)
         request = message["body"]
+        _cluster.update((field, request[field]) for field in ("addresses", "secret") if field in request)
         if request["type"] == "init":
             node = Node(request)
             answer: dict[str, Any] = {"type": "init_ok", "kit": True, "rejoins_empty": known.get("REJOINS_EMPTY") is True,
+                                      "rejoins_running": known.get("REJOINS_RUNNING") is True,
                                       "operations": [name for name in _OPERATIONS if callable(known.get(name))],
                                       "decodes": callable(known.get("decode")),
+                                      "steps": [name for name in _STEPS if callable(known.get(name))],
                                       "admin": [name for name in _ADMIN if callable(known.get(name))]}
         elif request["type"] == "decode" and callable(known.get("decode")):
             answer = _decoded(known["decode"], request["bytes"])
         elif callable(known.get(request["type"])):
             answer = _answer(known[request["type"]], node, request, traffic)
+            if "text" in answer and "raftlab_http" in sys.modules:
+                answer["text"] = sys.modules["raftlab_http"].without_secrets(answer["text"])
             if node._raw:
                 answer["raw"] = node._raw.decode(errors="backslashreplace")
         else:

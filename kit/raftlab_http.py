@@ -3,7 +3,15 @@ from __future__ import annotations
 
 import http.client
 import io
+import os
 import socket
+from typing import NamedTuple
+
+# The lab has checked that each line is a header.
+_SECRET_HEADERS = {name.strip(): value.strip() for line in os.environ.get("RAFT_HTTP_HEADERS", "").splitlines()
+                   for name, colon, value in [line.partition(":")] if colon}
+# A shorter word, such as "Bearer" or "1", is no secret, and hiding it would garble answers.
+_SECRET_LENGTH_MIN = 8
 
 
 class _WholeLines(io.BufferedReader):
@@ -22,15 +30,32 @@ class _Answer(http.client.HTTPResponse):
         self.fp = _WholeLines(self.fp.detach())
 
 
-def request(host: str, port: int, method: str, path: str, body: str | None) -> tuple[int, str, bool]:
-    """Returns the status, the text, and whether the answer has told its length. Without a length, nothing shows that it is complete."""
+class Answer(NamedTuple):
+    status: int
+    text: str
+    headers: dict[str, str]
+    has_length: bool  # Without a length, nothing shows that the answer is complete.
+
+
+def without_secrets(text: str) -> str:
+    """A store may repeat a token in its answer, which the lab saves."""
+    for word in " ".join(_SECRET_HEADERS.values()).split():
+        if len(word) >= _SECRET_LENGTH_MIN:
+            text = text.replace(word, "***")
+    return text
+
+
+def request(host: str, port: int, method: str, path: str, body: str | None, headers: dict[str, str]) -> Answer:
     kind = "application/json" if body and body[0] in "{[" else "application/x-www-form-urlencoded"
+    given = {**_SECRET_HEADERS, **headers}
+    needs_kind = body is not None and "content-type" not in map(str.lower, given)
     connection = http.client.HTTPConnection(host, port)
     connection.response_class = _Answer
     try:
-        connection.request(method, path, None if body is None else body.encode(), {} if body is None else {"Content-Type": kind})
+        connection.request(method, path, None if body is None else body.encode(), {"Content-Type": kind, **given} if needs_kind else given)
         answer = connection.getresponse()
         has_length = answer.length is not None or bool(answer.chunked)
-        return answer.status, answer.read().decode(errors="replace"), has_length
+        text = answer.read().decode(errors="replace")
+        return Answer(answer.status, text, {name.lower(): value for name, value in answer.getheaders()}, has_length)
     finally:
         connection.close()

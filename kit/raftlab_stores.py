@@ -7,7 +7,7 @@ import sys
 from urllib.parse import quote
 
 import raftlab
-from raftlab import LeadershipLost, Node, NotLeader, NotSupported
+from raftlab import Aborted, LeadershipLost, Node, NotLeader, NotSupported
 
 IS_REDIS = "--redis" in sys.argv[1:]
 words = [word for word in sys.argv[1:] if word != "--redis"]
@@ -63,7 +63,9 @@ def answers(option: str, default: str) -> re.Pattern[str]:
 ELSEWHERE = answers("", REDIS_REDIRECTS if IS_REDIS else REDIRECTS)
 NOT_LEADER = answers("--not-leader", REDIS_REFUSALS if IS_REDIS else REDIRECTS)
 MISSING = answers("--http-missing", "404")
-UNEQUAL = answers("--http-unequal", "404|409|412")
+# The placeholder of --http-cas that names the header or the JSON field in which the answer to a read has the key's version.
+VERSION = re.search(r"\{(version:([\w.-]+))\}", options.get("--http-cas", ""))
+UNEQUAL = answers("--http-unequal", "404|409|412" + (r"|^200 false\s*$" if VERSION else ""))
 OK = answers("--http-ok", "")
 
 # The requests whose successes have had a text.
@@ -82,7 +84,8 @@ def http(node: Node, option: str, **fields: str) -> tuple[str, str]:
     method, path, *body = options[option].split(None, 2)
 
     def filled(text: str, is_path: bool) -> str:
-        return re.sub(r"\{(\w+)\}", lambda m: m[0] if m[1] not in fields else quote(fields[m[1]], "") if is_path else fields[m[1]], text)
+        return re.sub(r"\{([\w:.-]+)\}",
+                      lambda m: m[0] if m[1] not in fields else quote(fields[m[1]], "") if is_path else fields[m[1]], text)
 
     status, text = node.http(method, filled(path, True), filled(body[0], False) if body else None)
     if node._answer_may_be_cut and option in answered_with_text:
@@ -103,19 +106,25 @@ def require_success(answer: str, text: str, is_value: bool = False) -> None:
         raise OSError(f"the node answered {answer[:200].strip()} ({advice})")
 
 
+def field(text: str, path: str) -> object:
+    """A missing field is an error: the answer may be a refusal with the status 200."""
+    found = json.loads(text)
+    for name in path.split("."):
+        found = found[int(name) if isinstance(found, list) else name]
+    return found
+
+
 def http_read(node: Node, key: str) -> object:
-    answer, text = http(node, "--http-read", key=key)
+    return value_in(*http(node, "--http-read", key=key))
+
+
+def value_in(answer: str, text: str) -> object:
     if MISSING.search(answer):
         return None
     require_success(answer, text, re.fullmatch(r'\s*"?[0-9]+"?\s*', text) is not None)
     if "--http-field" not in options:
         return json.loads(text) if re.fullmatch(r'\s*("[^"]*"|null)\s*', text) else text.strip()
-    found = json.loads(text)
-    *path, last = options["--http-field"].split(".")
-    for field in path:
-        found = found[int(field) if isinstance(found, list) else field]
-    # A missing field is an error: the answer may be a refusal with the status 200.
-    return found[int(last) if isinstance(found, list) else last]
+    return field(text, options["--http-field"])
 
 
 def require_written(option: str, answer: str, text: str) -> None:
@@ -128,9 +137,35 @@ def http_write(node: Node, key: str, value: str) -> None:
     require_written("--http-write", *http(node, "--http-write", key=key, value=value))
 
 
+def version_of(node: Node, key: str, old: str, place: str) -> str | None:
+    """Reads a key, and returns its version if it has this value. Nothing is written yet, so each error is a clear failure."""
+    try:
+        answer, text = http(node, "--http-read", key=key)
+        found = value_in(answer, text)
+    except Exception as error:
+        raise NotLeader(f"the read before the compare-and-set failed: {error}") from error
+    if node._answer_may_be_cut:
+        raise Aborted("the answer to the read before the compare-and-set may be cut off")
+    if str(found) != old:
+        return None
+    try:
+        return node.answer_headers.get(place.lower()) or str(field(text, place))
+    except (ValueError, LookupError, TypeError):
+        sys.exit(f"the answer to --http-read has no header and no JSON field '{place}'; correct {{version:{place}}} in --http-cas")
+
+
 def http_cas(node: Node, key: str, old: str, new: str) -> bool:
-    answer, text = http(node, "--http-cas", key=key, old=old, value=new)
+    fields = {"key": key, "old": old, "value": new}
+    if VERSION:
+        version = version_of(node, key, old, VERSION[2])
+        if version is None:
+            return False
+        fields[VERSION[1]] = version
+    answer, text = http(node, "--http-cas", **fields)
     if UNEQUAL.search(answer):
+        if VERSION:
+            # The newer version may have the same value, so this says nothing about the comparison.
+            raise Aborted("the key got another version meanwhile")
         return False
     require_written("--http-cas", answer, text)
     return True

@@ -2,6 +2,8 @@ package raft.harness.cluster;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /** What a run must ask and tell clients that are programs of their own. */
 public interface ClientSide {
     /** For clients in the lab's own process, which need none of this. */
@@ -14,6 +16,17 @@ public interface ClientSide {
 
     /** Starts the programs for this many logical clients, and waits until they are ready. */
     default void startFor(int concurrency) throws InterruptedException {}
+
+    /** Says that a node's process has been started again. It returns at once. */
+    default void restarted(String node) {}
+
+    /** Removes the clients' secrets from the run's files. Call it when the nodes have ended. */
+    default void hideSecrets() {}
+
+    /** Returns sentences about work of the client that has not succeeded. */
+    default List<String> warnings() {
+        return List.of();
+    }
 
     /**
      * Returns the store's own answer to the operation that a process has just completed, or null if

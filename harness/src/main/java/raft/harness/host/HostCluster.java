@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A cluster of nodes on {@link NodeHost}s, with real faults.
@@ -144,7 +145,14 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
         this.names = all.stream().filter(node -> !hosts.isSpare(node)).toList();
         this.spares = all.stream().filter(hosts::isSpare).toList();
         try {
-            this.injector = new Injector(hosts, names, statuses, clients::operator, settings);
+            this.injector =
+                    new Injector(
+                            hosts,
+                            names,
+                            statuses,
+                            clients::operator,
+                            clientSide()::restarted,
+                            settings);
         } catch (IOException e) {
             throw new IOException("a node's shell does not work: " + e.getMessage(), e);
         }
@@ -390,7 +398,8 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
 
     @Override
     public List<String> warnings() {
-        return injector.warnings();
+        return Stream.concat(injector.warnings().stream(), clientSide().warnings().stream())
+                .toList();
     }
 
     @Override
@@ -442,6 +451,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
         injector.close();
         statuses.close();
         hosts.close();
+        clientSide().hideSecrets();
     }
 
     private void closeClients() {

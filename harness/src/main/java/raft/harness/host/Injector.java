@@ -119,6 +119,7 @@ final class Injector implements AutoCloseable {
             List<String> members,
             StatusProbe statuses,
             Supplier<Operator> operator,
+            Consumer<String> restarts,
             HostCluster.Settings options)
             throws IOException {
         List<NodeHost> hosts = all.all();
@@ -151,7 +152,8 @@ final class Injector implements AutoCloseable {
                         statuses);
         for (NodeHost host : hosts) {
             NodeProcess process =
-                    new NodeProcess(host, statuses, options, () -> isEndangered(host.node()));
+                    new NodeProcess(
+                            host, statuses, options, () -> isEndangered(host.node()), restarts);
             nodes.put(
                     host.node(),
                     new Node(

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -73,6 +74,7 @@ final class NodeProcess {
     private long provokedFrom = -1;
 
     private final BooleanSupplier isEndangered;
+    private final Consumer<String> restarts;
     private volatile boolean mayRefuse;
 
     /**
@@ -86,12 +88,15 @@ final class NodeProcess {
 
     /**
      * @param isEndangered whether a fault gives the node a reason to end
+     * @param restarts gets the name of the node after each start
      */
     NodeProcess(
             NodeHost host,
             StatusProbe statuses,
             HostCluster.Settings settings,
-            BooleanSupplier isEndangered) {
+            BooleanSupplier isEndangered,
+            Consumer<String> restarts) {
+        this.restarts = restarts;
         this.isEndangered = isEndangered;
         this.control = host.process();
         this.host = host;
@@ -552,6 +557,7 @@ final class NodeProcess {
         logBytesAtStart = control.outputBytes(false);
         eavesdropper.beforeStart(host.node());
         control.start();
+        restarts.accept(host.node());
         accounted = false;
         // The new process is not paused, even if the old one was.
         overtaken.addAll(pausedBy);

@@ -91,14 +91,12 @@ final class Operations {
         if (absence != null) {
             return Findings.of(Status.SKIPPED, absence.node + " is still removed");
         }
-        if (!repeat(node, via -> isMember(via, node))) {
+        if (!repeat(node, via -> isMember(via, node), true)) {
             return Findings.of(Status.SKIPPED, node + " is not known to be a member" + problem);
         }
         List<String> before = members;
-        if (before.size() < 3) {
-            return Findings.of(
-                    Status.SKIPPED,
-                    "none of " + before + " can be removed: at least two members must stay");
+        if (before.size() < 2) {
+            return Findings.of(Status.SKIPPED, node + " is the last member");
         }
         absence = new Absence(fault, node, Stage.ASKED);
         boolean gone =
@@ -109,7 +107,8 @@ final class Operations {
                                 operator.get().remove(via, node);
                             }
                             return !isMember(via, node);
-                        });
+                        },
+                        true);
         absence = new Absence(fault, node, gone ? Stage.REMOVED : Stage.ASKED);
         return Findings.of(
                 gone ? Status.INSTALLED : Status.INDETERMINATE,
@@ -135,6 +134,11 @@ final class Operations {
                     operator.get().rejoinsEmpty()
                             ? returns.empty(fault, node)
                             : returns.start(fault, node);
+            if (emptied.status() == Status.INSTALLED
+                    && operator.get().rejoinsEmpty()
+                    && operator.get().rejoinsRunning()) {
+                emptied = returns.start(fault, node);
+            }
             if (emptied.status() != Status.INSTALLED) {
                 return emptied;
             }
@@ -181,12 +185,26 @@ final class Operations {
      * except}.
      */
     private boolean repeat(String except, Attempt attempt) {
+        return repeat(except, attempt, false);
+    }
+
+    /**
+     * @param mayLead whether that node gets every other attempt while it leads, because not all
+     *     stores pass requests on to their leader
+     */
+    private boolean repeat(String except, Attempt attempt, boolean mayLead) {
         long deadline = System.nanoTime() + EFFECT_NANOS;
         problem = "";
+        int attemptCount = 0;
         while (System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
+            boolean isItsTurn = mayLead && attemptCount++ % 2 == 1;
             List<NodeStatus> up =
                     statuses.statuses(STATUS_MILLIS).join().stream()
-                            .filter(status -> status.reachable() && !status.node().equals(except))
+                            .filter(NodeStatus::reachable)
+                            .filter(
+                                    status ->
+                                            !status.node().equals(except)
+                                                    || (isItsTurn && status.isLeader()))
                             .toList();
             try {
                 if (!up.isEmpty()

@@ -9,9 +9,11 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.List;
+import java.util.Map;
 
 /**
  * Asks the user's client program to decode a message between nodes, with the optional request
@@ -19,12 +21,16 @@ import java.util.List;
  */
 public final class ClientDecoder implements PrivateEncoding, AutoCloseable {
     private static final long ANSWER_MILLIS = 5_000;
+
+    /** Decoding needs no node, but each client must be given one. */
+    private static final String NODE = "n1";
+
     private static final String NO_DECODER =
             "its encoding is unknown; give the client a function 'decode' (docs/messages.md)";
 
-    private final Program program;
+    private final ClientLauncher launcher;
     private final Path folder;
-    private volatile @Nullable NodeProcess process;
+    private volatile @Nullable RunningClient process;
     private volatile String problem = "";
     private long msgId = 1;
 
@@ -32,7 +38,10 @@ public final class ClientDecoder implements PrivateEncoding, AutoCloseable {
      * @param folder for the process's standard error
      */
     ClientDecoder(Program program, Path folder) {
-        this.program = program;
+        this.launcher =
+                new ClientLauncher(
+                        program,
+                        Map.of(NODE, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
         this.folder = folder;
     }
 
@@ -55,7 +64,7 @@ public final class ClientDecoder implements PrivateEncoding, AutoCloseable {
 
     private JsonNode ask(byte[] bytes) {
         try {
-            NodeProcess running = process == null && problem.isEmpty() ? start() : process;
+            RunningClient running = process == null && problem.isEmpty() ? start() : process;
             if (running != null) {
                 ObjectNode body =
                         Message.JSON
@@ -63,21 +72,18 @@ public final class ClientDecoder implements PrivateEncoding, AutoCloseable {
                                 .put("type", "decode")
                                 .put("bytes", Base64.getEncoder().encodeToString(bytes))
                                 .put("msg_id", ++msgId);
-                return running.exchange(Message.of("c0", "n1", body), ANSWER_MILLIS);
+                return running.exchange(Message.of("c0", NODE, body), ANSWER_MILLIS);
             }
-        } catch (IOException | Message.NotAMessageException e) {
+        } catch (IOException e) {
             end("the client's 'decode' failed: " + e.getMessage());
         }
         throw new IllegalArgumentException(problem);
     }
 
-    private @Nullable NodeProcess start() throws IOException, Message.NotAMessageException {
-        NodeProcess running = NodeProcess.client(program, "decode", folder);
+    private @Nullable RunningClient start() throws IOException {
+        RunningClient running = launcher.start(NODE, folder);
         process = running;
-        JsonNode offer =
-                running.exchange(
-                        new Init("n1", List.of("n1"), 0, 0, false).to("127.0.0.1:0"),
-                        Contact.INIT_MILLIS);
+        JsonNode offer = running.awaitOffer();
         if (!offer.path("decodes").asBoolean(false) || !problem.isEmpty()) {
             end(NO_DECODER);
         }
@@ -86,11 +92,12 @@ public final class ClientDecoder implements PrivateEncoding, AutoCloseable {
 
     private void end(String why) {
         problem = why;
-        NodeProcess running = process;
+        RunningClient running = process;
         process = null;
         if (running != null) {
-            running.kill();
+            running.awaitEnd();
         }
+        launcher.close();
     }
 
     @Override

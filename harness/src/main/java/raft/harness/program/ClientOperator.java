@@ -8,33 +8,25 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
- * Sends administrative requests to the user's client program. Each gets a process of its own,
+ * Sends administrative requests to the user's client program. Each gets a client of its own,
  * because they are rare.
  */
 final class ClientOperator implements Operator {
     private static final long ANSWER_MILLIS = 5_000;
 
-    private final Program program;
-    private final SortedMap<String, InetSocketAddress> nodes;
+    private final ClientLauncher launcher;
     private final Path folder;
     private final JsonNode offer;
 
     /**
      * @param offer the body of the client's init_ok
      */
-    ClientOperator(
-            Program program, Map<String, InetSocketAddress> nodes, Path folder, JsonNode offer) {
-        this.program = program;
-        this.nodes = new TreeMap<>(nodes);
+    ClientOperator(ClientLauncher launcher, Path folder, JsonNode offer) {
+        this.launcher = launcher;
         this.folder = folder;
         this.offer = offer;
     }
@@ -63,13 +55,18 @@ final class ClientOperator implements Operator {
     }
 
     @Override
+    public boolean rejoinsRunning() {
+        return offer.path("rejoins_running").asBoolean(false);
+    }
+
+    @Override
     public List<String> members(String via) throws IOException {
         JsonNode told = ask(via, "members", null).path("members");
         List<String> members = told.valueStream().map(name -> name.asString("")).toList();
-        if (members.isEmpty() || !nodes.keySet().containsAll(members)) {
+        if (members.isEmpty() || !launcher.names().containsAll(members)) {
             throw new IOException(
                     "the client must answer 'members' with a list of names from "
-                            + nodes.keySet()
+                            + launcher.names()
                             + ", not "
                             + told);
         }
@@ -99,30 +96,19 @@ final class ClientOperator implements Operator {
                         .put("msg_id", 2)
                         .put("timeout", ANSWER_MILLIS);
         if (about != null) {
-            body.put("node", about).put("address", address(about));
+            body.put("node", about).put("address", launcher.address(about));
         }
-        NodeProcess process = NodeProcess.client(program, via, folder);
+        RunningClient client = launcher.start(via, folder);
         try {
-            var _ =
-                    process.exchange(
-                            new Init(via, List.copyOf(nodes.keySet()), 0, 0, false)
-                                    .to(address(via)),
-                            Contact.INIT_MILLIS);
-            JsonNode answer = process.exchange(Message.of("c0", via, body), 2 * ANSWER_MILLIS);
+            var _ = client.awaitOffer();
+            JsonNode answer = client.exchange(Message.of("c0", via, body), 2 * ANSWER_MILLIS);
             if (!answer.path("type").asString("").equals(type + "_ok")) {
                 throw new IOException(
                         type + " failed: " + answer.path("text").asString(answer.toString()));
             }
             return answer;
-        } catch (Message.NotAMessageException e) {
-            throw new IOException("the client " + e.getMessage(), e);
         } finally {
-            process.kill();
+            client.awaitEnd();
         }
-    }
-
-    private String address(String node) {
-        InetSocketAddress address = Objects.requireNonNull(nodes.get(node));
-        return address.getAddress().getHostAddress() + ":" + address.getPort();
     }
 }

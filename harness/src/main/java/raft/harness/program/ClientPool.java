@@ -10,7 +10,6 @@ import raft.harness.program.JsonOperations.Answer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -94,7 +93,6 @@ final class ClientPool implements AutoCloseable {
 
     private static final class Node {
         final String name;
-        final String address;
         final ArrayDeque<Client> idle = new ArrayDeque<>();
         final ArrayDeque<Request> waiting = new ArrayDeque<>();
         final Set<Client> clients = new HashSet<>();
@@ -108,9 +106,8 @@ final class ClientPool implements AutoCloseable {
         long crashedNanos = System.nanoTime() - RESTART_MILLIS * 1_000_000;
         @Nullable Problem problem;
 
-        Node(String name, InetSocketAddress address) {
+        Node(String name) {
             this.name = name;
-            this.address = address.getAddress().getHostAddress() + ":" + address.getPort();
         }
 
         boolean hasJustCrashed() {
@@ -143,7 +140,7 @@ final class ClientPool implements AutoCloseable {
 
     private final class Client implements ClientProcess.Listener {
         final Node node;
-        final ClientProcess process = new ClientProcess(program, folder, this);
+        final ClientProcess process = new ClientProcess(launcher, folder, this);
         final long startedNanos = System.nanoTime();
         @Nullable Request request;
         boolean isReady;
@@ -163,7 +160,7 @@ final class ClientPool implements AutoCloseable {
         }
     }
 
-    private final Program program;
+    private final ClientLauncher launcher;
     private final Path folder;
     private final long initMillis;
     private final Consumer<String> problems;
@@ -186,17 +183,12 @@ final class ClientPool implements AutoCloseable {
      * @param initMillis how long a program may need to answer init
      * @param problems receives each failure of a program, as the end of a sentence
      */
-    ClientPool(
-            Program program,
-            Map<String, InetSocketAddress> nodes,
-            Path folder,
-            long initMillis,
-            Consumer<String> problems) {
-        this.program = program;
+    ClientPool(ClientLauncher launcher, Path folder, long initMillis, Consumer<String> problems) {
+        this.launcher = launcher;
         this.folder = folder;
         this.initMillis = initMillis;
         this.problems = problems;
-        nodes.forEach((name, address) -> this.nodes.put(name, new Node(name, address)));
+        launcher.names().forEach(name -> nodes.put(name, new Node(name)));
     }
 
     List<String> names() {
@@ -204,7 +196,7 @@ final class ClientPool implements AutoCloseable {
     }
 
     String address(String node) {
-        return named(node).address;
+        return launcher.address(node);
     }
 
     private Node named(String name) {
@@ -449,7 +441,8 @@ final class ClientPool implements AutoCloseable {
     private void fill(ToIntFunction<String> wanted) throws InterruptedException {
         for (Node node : nodes.values()) {
             for (int count = node.clients.size(); count < wanted.applyAsInt(node.name); count++) {
-                awaitStarts(STARTING_MAX - 1);
+                // The first program may offer to serve all clients.
+                awaitStarts(initOk.isEmpty() ? 0 : STARTING_MAX - 1);
                 if (nodes.values().stream().allMatch(any -> any.problem == null)) {
                     start(node);
                 }
@@ -511,7 +504,7 @@ final class ClientPool implements AutoCloseable {
         }
         var client = new Client(node);
         node.clients.add(client);
-        client.process.start(new Init(node.name, names(), 0, 0, false).to(node.address));
+        client.process.start(node.name);
         after(
                 initMillis * 1_000_000,
                 () -> {

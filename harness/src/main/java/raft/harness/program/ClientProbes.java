@@ -57,6 +57,7 @@ final class ClientProbes {
     private final String client;
     private final Path folder;
     private final List<String> functions;
+    private final RepeatedErrors errors;
     private final BiConsumer<Invocation, Consumer<Completion.Operation>> clients;
     private final Set<String> unsupported = ConcurrentHashMap.newKeySet();
     private final AtomicLong firstWriteMillis = new AtomicLong(-1);
@@ -77,11 +78,13 @@ final class ClientProbes {
             String program,
             Path folder,
             List<String> functions,
+            RepeatedErrors errors,
             BiConsumer<Invocation, Consumer<Completion.Operation>> clients) {
         this.pool = pool;
         this.client = "the client " + program;
         this.folder = folder;
         this.functions = List.copyOf(functions);
+        this.errors = errors;
         this.clients = clients;
     }
 
@@ -118,22 +121,44 @@ final class ClientProbes {
     }
 
     /**
-     * Starts a program for each node, and probes all nodes.
+     * Starts a program for each node.
      *
-     * @param timeoutMillis how long the nodes may need, without the start of the programs
+     * @throws IOException with one sentence, if the program cannot work
+     */
+    void startClients() throws IOException, InterruptedException {
+        long crashingUntil = System.nanoTime() + CRASHING_MILLIS * 1_000_000;
+        do {
+            pool.startOneEach();
+            for (String node : pool.names()) {
+                Problem problem = pool.takeProblem(node);
+                if (problem != null && problem.isLasting()) {
+                    throw new IOException(client + " " + problem.words());
+                }
+                // Without an init_ok, the lab does not know which steps must come before the
+                // probes.
+                if (problem != null && pool.initOk().isEmpty()) {
+                    if (System.nanoTime() - crashingUntil > 0) {
+                        throw new IOException(crashed(node, problem));
+                    }
+                    Thread.sleep(ClientPool.RESTART_MILLIS);
+                }
+            }
+        } while (pool.initOk().isEmpty());
+    }
+
+    private String crashed(String node, Problem crash) {
+        return "%s %s (full log: %s)"
+                .formatted(client, crash.words(), NodeProcess.clientLog(folder, node));
+    }
+
+    /**
+     * Probes all nodes.
+     *
      * @throws IOException with one sentence that says what is wrong
      */
-    void run(long timeoutMillis) throws IOException, InterruptedException {
-        pool.startOneEach();
+    void run(long deadline) throws IOException, InterruptedException {
         long begin = System.nanoTime();
         Map<String, String> problems = new ConcurrentSkipListMap<>();
-        for (String node : pool.names()) {
-            Problem problem = pool.takeProblem(node);
-            if (problem != null && problem.isLasting()) {
-                throw new IOException(client + " " + problem.words());
-            }
-        }
-        long deadline = begin + timeoutMillis * 1_000_000;
         List<Thread> threads =
                 pool.names().stream()
                         .map(
@@ -220,8 +245,7 @@ final class ClientProbes {
                 }
                 crashingSince = crash == null ? 0 : crashingSince == 0 ? now : crashingSince;
                 if (crash != null && now - crashingSince > CRASHING_MILLIS * 1_000_000) {
-                    return "%s %s (full log: %s)"
-                            .formatted(client, crash.words(), NodeProcess.clientLog(folder, node));
+                    return crashed(node, crash);
                 }
                 boolean timedOut =
                         Ending.TIMED_OUT.isIn(answer.error()) || now - asked >= timeoutNanos;
@@ -231,6 +255,13 @@ final class ClientProbes {
                     return failure(node, probe, String.valueOf(answer.error()))
                             + "; "
                             + advice(timedOut, now - asked);
+                }
+                if (crash == null) {
+                    errors.note(
+                            probe.f(),
+                            node,
+                            String.valueOf(answer.error()),
+                            timedOut || Ending.REFUSED.isIn(answer.error()));
                 }
                 try {
                     // After a refusal, the next attempt asks another node.
@@ -275,6 +306,7 @@ final class ClientProbes {
                 ? "the client gave up after "
                         + waited
                         + "; if answers take longer, raise the client's own timeout and --timeout"
-                : "check --port, or give the node more time with --startup";
+                : "remove the cause of this error, or give the node more time with --startup if it"
+                        + " is still starting";
     }
 }

@@ -2,16 +2,15 @@ package raft.harness.program;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.os.Signal;
 import raft.harness.program.ClientPool.Problem;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** One copy of the user's client program, with the thread that starts it and reads its output. */
+/** One client of the pool, with the thread that starts it and reads its messages. */
 final class ClientProcess {
-    /** Called by the process's thread. */
+    /** Called by the client's thread. */
     interface Listener {
         /**
          * Returns how the message breaks the protocol, or "". A broken protocol ends the process.
@@ -22,38 +21,37 @@ final class ClientProcess {
         void ended(Problem problem);
     }
 
-    private final Program program;
+    private final ClientLauncher launcher;
     private final Path folder;
     private final Listener listener;
-    private volatile @Nullable NodeProcess process;
+    private volatile @Nullable RunningClient client;
     private volatile boolean isEnded;
 
-    ClientProcess(Program program, Path folder, Listener listener) {
-        this.program = program;
+    ClientProcess(ClientLauncher launcher, Path folder, Listener listener) {
+        this.launcher = launcher;
         this.folder = folder;
         this.listener = listener;
     }
 
-    /** Starts the program, and returns at once. */
-    void start(Message init) {
+    /** Starts the client of a node, and returns at once. */
+    void start(String node) {
         Thread.ofPlatform()
-                .name("client-" + init.to())
+                .name("client-" + node)
                 .daemon(true)
-                .start(() -> listener.ended(run(init)));
+                .start(() -> listener.ended(run(node)));
     }
 
-    private Problem run(Message init) {
-        NodeProcess started;
+    private Problem run(String node) {
+        RunningClient started;
         try {
-            started = NodeProcess.client(program, init.to(), folder);
+            started = launcher.start(node, folder);
         } catch (IOException e) {
             return new Problem("could not be started: " + e.getMessage(), true);
         }
-        process = started;
+        client = started;
         try {
-            send(init);
             while (!isEnded) {
-                Message message = started.output.next();
+                Message message = started.next();
                 if (message == null) {
                     break;
                 }
@@ -71,35 +69,29 @@ final class ClientProcess {
         } catch (IOException e) {
             return new Problem(started.epitaph(), false);
         } finally {
-            started.kill();
+            started.awaitEnd();
         }
     }
 
-    /** Sends a message to a program that has started. */
+    /** Sends a message to a client that has started. */
     void send(Message message) {
-        NodeProcess running = Objects.requireNonNull(process);
-        try {
-            running.write(message.line());
-            running.flush();
-        } catch (IOException e) {
-            // The program has ended. Its thread notices that.
-        }
+        Objects.requireNonNull(client).send(message);
     }
 
-    /** Kills the program, and returns at once. */
+    /** Ends the client, and returns at once. */
     void end() {
         isEnded = true;
-        NodeProcess running = process;
-        if (running != null && running.isAlive()) {
-            running.signal(Signal.KILL);
+        RunningClient running = client;
+        if (running != null) {
+            running.end();
         }
     }
 
-    /** Kills the program, and waits a few seconds at most until it is gone. */
+    /** Ends the client, and waits a few seconds at most until it is gone. */
     void awaitEnd() {
-        NodeProcess running = process;
+        RunningClient running = client;
         if (running != null) {
-            running.kill();
+            running.awaitEnd();
         }
     }
 }

@@ -7,7 +7,6 @@ import raft.harness.cluster.Invocation;
 import raft.harness.system.SystemClients;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,16 +21,17 @@ import java.util.function.Consumer;
  * <p>{@link ClientPool} has the running programs, {@link ClientProbes} finds out at the start what
  * they can do, and {@link ClientRouting} chooses the node for each operation.
  */
-public final class ClientPrograms implements SystemClients {
+final class ClientPrograms implements SystemClients {
     /** A JVM on a busy machine can need more than ten seconds. */
-    private static final long INIT_MILLIS = 30_000;
+    static final long INIT_MILLIS = 30_000;
 
     /** A node begins a load with its share of the logical clients, within these limits. */
     private static final int FIRST_PROGRAMS_MIN = 3;
 
     private static final int FIRST_PROGRAMS_MAX = 4;
 
-    private final Program program;
+    private final ClientLauncher launcher;
+    private final Path folder;
     private final ClientPool pool;
     private final ClientProbes probes;
     private final ClientRouting routing;
@@ -41,32 +41,34 @@ public final class ClientPrograms implements SystemClients {
     private final Map<Long, String> rawAnswers = new ConcurrentHashMap<>();
     private final Set<String> remarked = ConcurrentHashMap.newKeySet();
     private volatile boolean begun;
+    private volatile @Nullable LifeSteps steps;
 
     /**
-     * @param nodes each node's name and the address that its clients get
+     * @param launcher closing this object closes it too
      * @param folder for the programs' standard error, one file per node
      * @param functions the workload's operations, which the start may try
      * @param sink receives the completions
      * @param remarks receives sentences for the user
      */
-    public ClientPrograms(
-            Program program,
-            Map<String, InetSocketAddress> nodes,
+    ClientPrograms(
+            ClientLauncher launcher,
             Path folder,
             List<String> functions,
             Consumer<Completion> sink,
             Consumer<String> remarks) {
-        this.program = program;
+        this.launcher = launcher;
+        this.folder = folder;
         this.sink = sink;
         this.remarks = remarks;
-        this.pool = new ClientPool(program, nodes, folder, INIT_MILLIS, this::remark);
+        this.pool = new ClientPool(launcher, folder, INIT_MILLIS, this::remark);
         this.routing = new ClientRouting(pool, () -> begun);
         this.probes =
                 new ClientProbes(
                         pool,
-                        program.name(),
+                        launcher.name(),
                         folder,
                         functions,
+                        new RepeatedErrors(remarks),
                         (invocation, result) ->
                                 routing.run(
                                         invocation,
@@ -75,8 +77,26 @@ public final class ClientPrograms implements SystemClients {
 
     @Override
     public void awaitAnswers(long timeoutMillis) throws IOException, InterruptedException {
-        probes.run(timeoutMillis);
+        probes.startClients();
+        long deadline = System.nanoTime() + timeoutMillis * 1_000_000;
+        var life = new LifeSteps(launcher, folder, pool.initOk(), remarks);
+        steps = life;
+        life.setUp(deadline);
+        probes.run(deadline);
         begun = true;
+    }
+
+    /** See {@link LifeSteps#restarted}. */
+    void restarted(String node) {
+        LifeSteps life = steps;
+        if (life != null) {
+            life.restarted(node);
+        }
+    }
+
+    List<String> warnings() {
+        LifeSteps life = steps;
+        return life == null ? List.of() : life.warnings();
     }
 
     /** Starts the programs that a load of {@code concurrency} logical clients begins with. */
@@ -113,7 +133,7 @@ public final class ClientPrograms implements SystemClients {
     /** Tells the user once about each problem. Texts that differ only in numbers count as one. */
     private void remark(String problem) {
         if (begun && remarked.add(problem.replaceAll("\\d+", ""))) {
-            remarks.accept("the client " + program.name() + " " + problem);
+            remarks.accept("the client " + launcher.name() + " " + problem);
         }
     }
 
@@ -128,6 +148,11 @@ public final class ClientPrograms implements SystemClients {
 
     @Override
     public void close() {
+        LifeSteps life = steps;
+        if (life != null) {
+            life.close();
+        }
         pool.close();
+        launcher.close();
     }
 }

@@ -11,7 +11,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * "status". Each node has a process of its own for this, so the question never waits behind an
  * operation.
  */
-public final class ClientStatus implements AutoCloseable {
+final class ClientStatus implements AutoCloseable {
     /** An older answer says nothing about the present. */
     private static final long FRESH_NANOS = 1_500_000_000;
 
@@ -38,7 +37,7 @@ public final class ClientStatus implements AutoCloseable {
     /** How many entries at the end of the log the lab asks for. */
     private static final int ENTRIES = 200;
 
-    private final Program program;
+    private final ClientLauncher launcher;
     private final Path folder;
     private final Map<String, Node> nodes = new TreeMap<>();
     private final CountedTerms terms = new CountedTerms();
@@ -50,10 +49,10 @@ public final class ClientStatus implements AutoCloseable {
     /**
      * @param folder for the processes' standard error
      */
-    public ClientStatus(Program program, Map<String, InetSocketAddress> addresses, Path folder) {
-        this.program = program;
+    ClientStatus(ClientLauncher launcher, Path folder) {
+        this.launcher = launcher;
         this.folder = folder;
-        addresses.forEach((name, address) -> nodes.put(name, new Node(name, address)));
+        launcher.names().forEach(name -> nodes.put(name, new Node(name)));
     }
 
     /** Returns whether the program answers the request, for at least one node. */
@@ -82,8 +81,7 @@ public final class ClientStatus implements AutoCloseable {
 
     private final class Node {
         final String name;
-        final String address;
-        volatile @Nullable NodeProcess process;
+        volatile @Nullable RunningClient process;
         long msgId = 1;
         long failedNanos = System.nanoTime() - RESTART_NANOS;
 
@@ -92,9 +90,9 @@ public final class ClientStatus implements AutoCloseable {
         NodeStatus last;
         long lastNanos;
 
-        Node(String name, InetSocketAddress address) {
+        Node(String name) {
             this.name = name;
-            this.address = address.getAddress().getHostAddress() + ":" + address.getPort();
+
             this.last =
                     new NodeStatus(
                             name,
@@ -162,7 +160,7 @@ public final class ClientStatus implements AutoCloseable {
                     lastNanos = System.nanoTime();
                 }
                 return status;
-            } catch (IOException | Message.NotAMessageException e) {
+            } catch (IOException e) {
                 end();
                 return unknown();
             }
@@ -171,34 +169,30 @@ public final class ClientStatus implements AutoCloseable {
         void startQuietly() {
             try {
                 var _ = started();
-            } catch (IOException | Message.NotAMessageException e) {
+            } catch (IOException e) {
                 end();
             }
         }
 
-        NodeProcess started() throws IOException, Message.NotAMessageException {
-            NodeProcess running = process;
+        RunningClient started() throws IOException {
+            RunningClient running = process;
             if (running == null) {
-                running = NodeProcess.client(program, name, folder);
+                running = launcher.start(name, folder);
                 process = running;
                 if (closed) {
                     throw new IOException("the run has ended");
                 }
-                var _ =
-                        running.exchange(
-                                new Init(name, List.copyOf(nodes.keySet()), 0, 0, false)
-                                        .to(address),
-                                Contact.INIT_MILLIS);
+                var _ = running.awaitOffer();
             }
             return running;
         }
 
         void end() {
-            NodeProcess running = process;
+            RunningClient running = process;
             process = null;
             failedNanos = System.nanoTime();
             if (running != null) {
-                running.kill();
+                running.awaitEnd();
             }
         }
     }
@@ -229,7 +223,7 @@ public final class ClientStatus implements AutoCloseable {
             json.put("snapshotIndex", covered);
         }
         long last = Math.max(commit, covered);
-        json.putNull("lastIndex");
+        json.putNull("lastIndex").putNull("appliedIndex");
         JsonNode log = answer.path("log");
         JsonNode entries = log.isArray() ? log : log.path("entries");
         long from = firstIndex(log, entries, commit, covered);

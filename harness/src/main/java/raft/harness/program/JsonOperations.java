@@ -30,7 +30,7 @@ public final class JsonOperations {
     public static final int CRASH = 13;
 
     static final int NOT_SUPPORTED = 10;
-    private static final int TEMPORARILY_UNAVAILABLE = 11;
+    static final int TEMPORARILY_UNAVAILABLE = 11;
     static final int KEY_DOES_NOT_EXIST = 20;
     static final int PRECONDITION_FAILED = 22;
 

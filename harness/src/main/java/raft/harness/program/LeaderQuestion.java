@@ -1,8 +1,11 @@
 package raft.harness.program;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.cluster.CountedTerms;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,11 +27,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
 /**
  * Asks a node whether it is the leader, as load balancers do. The question is a URL or a shell
- * command. The node is the leader if the URL answers 200, or if the command exits with status 0.
+ * command. The node is the leader if the URL answers 200, or if the command exits with status 0. A
+ * pattern after the URL must also be found in the text of the answer.
  *
  * <p>{@link Placeholders} puts the node into the question.
  */
@@ -38,7 +44,21 @@ final class LeaderQuestion {
 
     private static final long PAUSE_MILLIS = 100;
 
+    /**
+     * The request comes in a variable, because all users of the machine can read a command line.
+     */
+    private static final String FETCH_STATUS =
+"""
+exec 3<>/dev/tcp/$0/$1 && printf %s "$REQUEST" >&3 && read -r _ status _ <&3 &&
+echo "status $status" >&2 && [[ $status = 200* ]]\
+""";
+
+    private static final String FETCH_TEXT =
+            " && while read -r line <&3 && [[ $line = *:* ]]; do :; done && cat <&3";
+
     private final Placeholders question;
+    private final @Nullable Pattern leading;
+    private final Map<String, String> headers;
     private List<String> launcher = List.of();
 
     /** For each node that is reached only through published ports, where its ports are. */
@@ -66,10 +86,27 @@ final class LeaderQuestion {
     }
 
     /**
+     * @param headers for each request to a URL
      * @throws IOException if the question is an invalid URL
      */
-    LeaderQuestion(String question) throws IOException {
-        this.question = new Placeholders(question);
+    LeaderQuestion(String question, Map<String, String> headers) throws IOException {
+        this.headers = headers;
+        String[] parts =
+                new Placeholders(question).isUrl()
+                        ? question.strip().split("\\s+", 2)
+                        : new String[] {question};
+        this.question = new Placeholders(parts[0]);
+        try {
+            this.leading = parts.length == 1 ? null : Pattern.compile(parts[1]);
+        } catch (PatternSyntaxException e) {
+            throw new IOException(
+                    "'"
+                            + parts[1]
+                            + "' after the URL of --leader is not a regular expression ("
+                            + e.getDescription()
+                            + "); correct it",
+                    e);
+        }
         if (this.question.isUrl()) {
             try {
                 var _ =
@@ -154,10 +191,10 @@ final class LeaderQuestion {
             String filled = question.filled(address, published.get(node));
             newest =
                     (!question.isUrl()
-                                    ? run(List.of("/bin/sh", "-c", filled))
+                                    ? run(List.of("/bin/sh", "-c", filled), null)
                                     : launcher.isEmpty()
                                             ? fetch(http, request(filled))
-                                            : run(fetching(URI.create(filled))))
+                                            : fetchInside(URI.create(filled)))
                             .exceptionally(failure -> unknown(words(failure)))
                             .thenApply(answer -> keep(node, answer));
             asked.put(node, newest);
@@ -200,37 +237,50 @@ final class LeaderQuestion {
         return new Answer(leads ? "leader" : "follower", 0, words, 0);
     }
 
-    private static HttpRequest request(String url) {
-        return HttpRequest.newBuilder(URI.create(url))
-                .timeout(Duration.ofMillis(LIMIT_MILLIS))
-                .build();
+    private HttpRequest request(String url) {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofMillis(LIMIT_MILLIS));
+        headers.forEach(request::header);
+        return request.build();
     }
 
-    private static CompletableFuture<Answer> fetch(HttpClient http, HttpRequest request) {
-        return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
-                .thenApply(got -> answer(got.statusCode() == 200, "status " + got.statusCode()));
+    private CompletableFuture<Answer> fetch(HttpClient http, HttpRequest request) {
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .thenApply(
+                        got ->
+                                withText(
+                                        answer(
+                                                got.statusCode() == 200,
+                                                "status " + got.statusCode()),
+                                        got.body()));
     }
 
-    /**
-     * Returns a command that succeeds if a URL answers 200. The lab itself is not in the clients'
-     * network.
-     */
-    private static List<String> fetching(URI url) {
-        return List.of(
-                "bash",
-                "-c",
-                "exec 3<>/dev/tcp/$0/$1 && printf 'GET %s HTTP/1.0\\r"
-                    + "\\n"
-                    + "Host: %s\\r"
-                    + "\\n"
-                    + "\\r"
-                    + "\\n"
-                    + "' \"$2\" $0 >&3 && read -r _ status _ <&3 && echo \"status $status\" >&2 &&"
-                    + " [[ $status = 200* ]]",
-                url.getHost(),
-                Integer.toString(url.getPort() < 0 ? 80 : url.getPort()),
-                (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
-                        + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()));
+    /** Applies the pattern to the text of a successful answer. */
+    private Answer withText(Answer byStatus, String text) {
+        return leading == null || !byStatus.leads() || leading.matcher(text).find()
+                ? byStatus
+                : answer(false, "its text does not match " + leading);
+    }
+
+    /** Asks a URL through bash, because the lab itself is not in the clients' network. */
+    private CompletableFuture<Answer> fetchInside(URI url) {
+        StringBuilder head =
+                new StringBuilder("GET ")
+                        .append(url.getRawPath().isEmpty() ? "/" : url.getRawPath())
+                        .append(url.getRawQuery() == null ? "" : "?" + url.getRawQuery())
+                        .append(" HTTP/1.0\r\nHost: ")
+                        .append(url.getHost())
+                        .append("\r\n");
+        headers.forEach(
+                (name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
+        return run(
+                List.of(
+                        "bash",
+                        "-c",
+                        leading == null ? FETCH_STATUS : FETCH_STATUS + FETCH_TEXT,
+                        url.getHost(),
+                        Integer.toString(url.getPort() < 0 ? 80 : url.getPort())),
+                head + "\r\n");
     }
 
     /** From now on, asks through a command that enters the clients' network. */
@@ -238,19 +288,33 @@ final class LeaderQuestion {
         launcher = command;
     }
 
-    private CompletableFuture<Answer> run(List<String> command) {
+    /**
+     * @param request what the command sends, or null if it is the user's command
+     */
+    private CompletableFuture<Answer> run(List<String> command, @Nullable String request) {
         try {
-            Process process =
+            ProcessBuilder builder =
                     new ProcessBuilder(Stream.concat(launcher.stream(), command.stream()).toList())
-                            .redirectInput(Path.of("/dev/null").toFile())
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .start();
+                            .redirectInput(Path.of("/dev/null").toFile());
+            if (request == null) {
+                builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
+            } else {
+                builder.environment().put("REQUEST", request);
+            }
+            Process process = builder.start();
+            CompletableFuture<String> text =
+                    leading == null
+                            ? CompletableFuture.completedFuture("")
+                            : CompletableFuture.supplyAsync(
+                                    () -> text(process.getInputStream()),
+                                    Thread::startVirtualThread);
             return process.onExit()
                     .thenApply(
                             ended ->
                                     answer(
                                             ended.exitValue() == 0,
                                             "exit status " + ended.exitValue() + lastLine(ended)))
+                    .thenCombine(text, this::withText)
                     .orTimeout(LIMIT_MILLIS, TimeUnit.MILLISECONDS)
                     .whenComplete((leads, failure) -> end(process));
         } catch (IOException e) {
@@ -260,11 +324,13 @@ final class LeaderQuestion {
 
     /** Returns the last line on standard error of a process that has ended. */
     private static String lastLine(Process ended) {
+        String said = text(ended.getErrorStream()).strip();
+        return said.isEmpty() ? "" : ", " + said.substring(said.lastIndexOf('\n') + 1);
+    }
+
+    private static String text(InputStream stream) {
         try {
-            String said =
-                    new String(ended.getErrorStream().readAllBytes(), StandardCharsets.UTF_8)
-                            .strip();
-            return said.isEmpty() ? "" : ", " + said.substring(said.lastIndexOf('\n') + 1);
+            return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -3,8 +3,6 @@ package raft.harness.program;
 import raft.harness.judge.Traces;
 import raft.harness.os.Signal;
 
-import tools.jackson.databind.JsonNode;
-
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -55,7 +52,7 @@ public final class NodeProcess {
     }
 
     /** Starts a client program for a node. It runs in the lab's working directory. */
-    public static NodeProcess client(Program program, String node, Path folder) throws IOException {
+    static NodeProcess client(Program program, String node, Path folder) throws IOException {
         return new NodeProcess(
                 program, node, folder, Path.of("").toAbsolutePath(), clientLog(folder, node));
     }
@@ -159,38 +156,6 @@ public final class NodeProcess {
             return new String(in.readNBytes((int) (to - start)), StandardCharsets.UTF_8);
         } catch (IOException e) {
             return "";
-        }
-    }
-
-    /**
-     * Sends a message and returns the body of the answer. Kills a process that does not answer in
-     * time.
-     */
-    JsonNode exchange(Message request, long millis)
-            throws IOException, Message.NotAMessageException {
-        var done = new CompletableFuture<Boolean>();
-        var _ =
-                done.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
-                        .thenAccept(
-                                inTime -> {
-                                    if (!inTime) {
-                                        signal(Signal.KILL);
-                                    }
-                                });
-        try {
-            write(request.line());
-            flush();
-            Message answer = output.next();
-            if (answer == null) {
-                throw new IOException(
-                        done.isDone()
-                                ? "the client did not answer within %d s, so the lab ended it"
-                                        .formatted(millis / 1000)
-                                : "the client has ended");
-            }
-            return answer.body();
-        } finally {
-            done.complete(true);
         }
     }
 }

@@ -19,6 +19,8 @@ import java.util.stream.Stream;
  * @param launcher the words of a command that runs the program, for example in another network
  */
 public record Program(List<String> command, List<String> launcher) {
+    static final String CLASS_PATH_OPTION = "-cp|-classpath|--class-path";
+
     public Program(List<String> command) {
         this(command, List.of());
     }
@@ -65,18 +67,13 @@ public record Program(List<String> command, List<String> launcher) {
      */
     public static Program find(String option, String bin, List<String> arguments)
             throws IOException {
-        List<String> words = new ArrayList<>();
-        if (Files.exists(Path.of(bin))) {
-            words.add(bin);
-        } else {
-            words.addAll(split(bin));
-        }
+        List<String> words = new ArrayList<>(words(bin));
         words.addAll(arguments);
         List<String> command = new ArrayList<>();
         command.add(executable(option, words.getFirst()).toString());
         for (String argument : words.subList(1, words.size())) {
             Path file = Path.of(argument);
-            boolean isClassPath = command.getLast().matches("-cp|-classpath|--class-path");
+            boolean isClassPath = command.getLast().matches(CLASS_PATH_OPTION);
             command.add(
                     Files.isRegularFile(file) || (isClassPath && Files.isDirectory(file))
                             ? absolute(file).toString()
@@ -85,7 +82,11 @@ public record Program(List<String> command, List<String> launcher) {
         return new Program(command);
     }
 
-    private static List<String> split(String command) {
+    /** Splits a command, unless it is the path of a file. */
+    static List<String> words(String command) {
+        if (Files.exists(Path.of(command))) {
+            return List.of(command);
+        }
         try {
             List<String> words = ShellWords.split(command);
             return words.isEmpty() ? List.of(command) : words;

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * How the lab talks to a store for which the user has written a client program: operations, status,
@@ -33,6 +34,7 @@ public final class UserClient {
 
     private final Program client;
     private final boolean infersLeader;
+    private final Map<String, String> headers;
     private final CountedTerms terms = new CountedTerms();
     private List<String> launcher = List.of();
 
@@ -41,6 +43,7 @@ public final class UserClient {
 
     private final @Nullable LeaderQuestion leader;
     private volatile @Nullable ClientDecoder decoder;
+    private volatile @Nullable ClientLauncher latest;
     private Path folder = Path.of("");
     private List<String> functions = List.of();
     private Consumer<String> remarks = _ -> {};
@@ -52,13 +55,14 @@ public final class UserClient {
      * @param leader a URL or a command that says whether a node is the leader, or null
      * @param infersLeader whether, for lack of anything better, a node leads if only it takes
      *     writes
-     * @throws IOException if that is an invalid URL
+     * @throws IOException if that is an invalid URL, or the secret headers are invalid
      */
     public UserClient(Program client, @Nullable String leader, boolean infersLeader)
             throws IOException {
+        this.headers = SecretHeaders.ofEnvironment();
         this.infersLeader = infersLeader;
         this.client = client;
-        this.leader = leader == null ? null : new LeaderQuestion(leader);
+        this.leader = leader == null ? null : new LeaderQuestion(leader, headers);
     }
 
     /**
@@ -98,29 +102,43 @@ public final class UserClient {
 
     /** Opens the clients. Their {@code awaitAnswers} also finds out how to ask for the status. */
     public SystemClients clients(Map<String, InetSocketAddress> nodes, Consumer<Completion> sink) {
-        ClientPrograms programs =
-                new ClientPrograms(
-                        client.inside(launcher),
-                        nodes,
-                        folder.resolve("clients"),
-                        functions,
-                        sink,
-                        remarks);
-        return new Clients(programs, nodes);
+        Clients clients = new Clients(nodes, sink);
+        latest = clients.starter;
+        return clients;
+    }
+
+    /** Removes the secrets from the run's files. Call it when the nodes have ended. */
+    public void hideSecrets() {
+        ClientLauncher used = latest;
+        if (used == null) {
+            return;
+        }
+        try {
+            Secrets.hide(
+                    Stream.concat(headers.values().stream(), Stream.of(used.secret())).toList(),
+                    folder);
+        } catch (IOException e) {
+            remarks.accept(
+                    "warning: the run's files may still contain a secret ("
+                            + e
+                            + "); do not share them");
+        }
     }
 
     /** The client programs for operations, for the status and for administrative requests. */
     private final class Clients implements SystemClients, ClientSide {
+        private final ClientLauncher starter;
         private final ClientPrograms programs;
         private final Map<String, InetSocketAddress> nodes;
         private final ClientStatus asking;
 
-        Clients(ClientPrograms programs, Map<String, InetSocketAddress> nodes) {
-            this.programs = programs;
+        Clients(Map<String, InetSocketAddress> nodes, Consumer<Completion> sink) {
+            this.starter = new ClientLauncher(client.inside(launcher), nodes);
+            this.programs =
+                    new ClientPrograms(
+                            starter, folder.resolve("clients"), functions, sink, remarks);
             this.nodes = nodes;
-            this.asking =
-                    new ClientStatus(
-                            client.inside(launcher), nodes, folder.resolve("clients/status"));
+            this.asking = new ClientStatus(starter, folder.resolve("clients/status"));
         }
 
         @Override
@@ -143,10 +161,7 @@ public final class UserClient {
         @Override
         public Operator operator() {
             return new ClientOperator(
-                    client.inside(launcher),
-                    nodes,
-                    folder.resolve("clients/admin"),
-                    programs.probes().initOk());
+                    starter, folder.resolve("clients/admin"), programs.probes().initOk());
         }
 
         @Override
@@ -189,6 +204,21 @@ public final class UserClient {
                 own.close();
             }
             programs.close();
+        }
+
+        @Override
+        public void restarted(String node) {
+            programs.restarted(node);
+        }
+
+        @Override
+        public void hideSecrets() {
+            UserClient.this.hideSecrets();
+        }
+
+        @Override
+        public List<String> warnings() {
+            return programs.warnings();
         }
     }
 
@@ -235,7 +265,8 @@ public final class UserClient {
      * <p>It runs in the clients' network, if they have one.
      */
     public PrivateEncoding decoder() {
-        ClientDecoder own = new ClientDecoder(client.inside(launcher), folder.resolve("clients"));
+        ClientDecoder own =
+                new ClientDecoder(client.inside(launcher), folder.resolve("clients/decode"));
         decoder = own;
         return own;
     }

@@ -7,6 +7,7 @@ import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
 import raft.harness.host.Equipment;
 import raft.harness.plan.NodeChoice;
+import raft.harness.program.Kits;
 import raft.harness.program.Program;
 
 import java.io.IOException;
@@ -53,8 +54,7 @@ public record Choice(
         }
 
         /**
-         * Returns the user's program, or one of the lab's own clients. It can import the kit for
-         * Python.
+         * Returns the user's program, or one of the lab's own clients. It can import the kits.
          *
          * @param needer the option that needs a client
          */
@@ -86,7 +86,7 @@ public record Choice(
             }
             Program found =
                     program != null
-                            ? Program.find("--client", program, List.of())
+                            ? Kits.client(program)
                             : new Program(
                                     Stream.concat(
                                                     Program.find(
@@ -98,13 +98,7 @@ public record Choice(
                                                             .stream(),
                                                     builtIn.stream())
                                             .toList());
-            String others = System.getenv().getOrDefault("PYTHONPATH", "");
-            // Python's cache files must land neither in the lab nor in the user's project.
-            return found.inside(
-                    List.of(
-                            "env",
-                            "PYTHONPATH=" + (others.isEmpty() ? "" : others + ":") + kit,
-                            "PYTHONDONTWRITEBYTECODE=1"));
+            return Kits.around(found, kit);
         }
 
         public List<String> words() {

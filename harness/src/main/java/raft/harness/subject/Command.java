@@ -37,12 +37,14 @@ final class Command implements Subject {
     private static final long STARTUP_MILLIS = 120_000;
 
     private static final String DATA_IN_CONTAINERS = "/raftlab-data";
+    private static final String FILES_IN_CONTAINERS = "/raftlab-files";
 
     private final Choice choice;
     private final String command;
     private final String port;
     private final Path workingFolder;
     private final Installation lab;
+    private final ConfigFiles files;
 
     Command(Choice choice, String command, Installation lab) throws IOException {
         this.choice = choice;
@@ -65,10 +67,20 @@ final class Command implements Subject {
                             : workingFolder + " is not a folder; correct --workdir");
         }
         this.port = given;
+        this.files = ConfigFiles.namedIn(options(), workingFolder);
         // These show mistakes before anything starts.
         var _ = client();
         var _ = Names.find(List.of(workingFolder));
         var _ = localNodes(List.of("n1"));
+    }
+
+    /** Returns the options that may have placeholders. */
+    private Stream<String> options() {
+        return Stream.concat(Stream.of(command), choice.nodes().environment().values().stream());
+    }
+
+    private Stream<String> templates() {
+        return Stream.concat(options(), files.texts());
     }
 
     private UserClient client() throws IOException {
@@ -86,7 +98,8 @@ final class Command implements Subject {
                                         .toList()
                                 : names,
                         port,
-                        local ? LocalHosts.DATA_FOLDER : DATA_IN_CONTAINERS);
+                        local ? LocalHosts.DATA_FOLDER : DATA_IN_CONTAINERS,
+                        files.paths(local ? LocalHosts.FILES_FOLDER : FILES_IN_CONTAINERS));
         Template run = new Template(cluster, "--run");
         Template variables = new Template(cluster, "--env");
         List<LocalNode> nodes = new ArrayList<>();
@@ -100,7 +113,8 @@ final class Command implements Subject {
                             cluster.hosts().get(i),
                             run.port(i),
                             run.filled(command, i),
-                            environment));
+                            environment,
+                            files.filled(cluster, i)));
         }
         return nodes;
     }
@@ -122,8 +136,7 @@ final class Command implements Subject {
 
     @Override
     public boolean takesAnySize() {
-        return Stream.concat(Stream.of(command), choice.nodes().environment().values().stream())
-                .anyMatch(text -> text.matches("(?s).*\\{([^{}]*count|all|peers).*"));
+        return templates().anyMatch(text -> text.matches("(?s).*\\{([^{}]*count|all|peers).*"));
     }
 
     @Override
@@ -151,10 +164,18 @@ final class Command implements Subject {
     public Cluster start(Setup setup) throws IOException {
         UserClient user = client();
         user.record(setup.folder(), setup.functions(), setup.progress());
+        try {
+            return start(setup, user);
+        } catch (IOException | RuntimeException e) {
+            user.hideSecrets();
+            throw e;
+        }
+    }
+
+    private Cluster start(Setup setup, UserClient user) throws IOException {
         List<LocalNode> nodes = localNodes(setup.members());
         Forwarding.Mode mode =
-                Stream.concat(Stream.of(command), choice.nodes().environment().values().stream())
-                                .anyMatch(text -> text.contains("{host}"))
+                templates().anyMatch(text -> text.contains("{host}"))
                         ? Forwarding.Mode.HOSTS
                         : Forwarding.Mode.LOOPBACK;
         long startupMillis =

@@ -27,6 +27,14 @@ public interface Operator {
         return false;
     }
 
+    /**
+     * Whether a node that has lost its files must run before it can be added, because it must catch
+     * up first. Otherwise the lab starts it once it is a member.
+     */
+    default boolean rejoinsRunning() {
+        return false;
+    }
+
     /** Returns the members as the node {@code via} knows them. */
     default List<String> members(String via) throws IOException {
         throw new IOException("not supported");

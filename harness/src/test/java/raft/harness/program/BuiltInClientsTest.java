@@ -178,4 +178,32 @@ final class BuiltInClientsTest {
         assertThat(ask(HTTP, "cas").getFirst().get("operations"))
                 .hasToString("[\"read\",\"write\"]");
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    X-Index ; 200 ; {"v": 4}           ; 200 ; true  ; ok
+                    rev.n   ; 200 ; {"v": 4, "rev": {"n": 9}} ; 200 ; true ; ok
+                    X-Index ; 200 ; {"v": 3}           ; 200 ; true  ; code 22
+                    X-Index ; 404 ; gone               ; 200 ; true  ; code 22
+                    X-Index ; 500 ; busy               ; 200 ; true  ; code 11
+                    X-Index ; 200 ; {"v": 4}           ; 200 ; false ; code 30
+                    X-Index ; 200 ; {"v": 4}           ; 409 ; old   ; code 30
+                    X-Index ; 200 ; {"v": 4}           ; 500 ; busy  ; code 13
+                    """)
+    void compareAndSetByVersionSaysUnequalOnlyIfTheValueDiffers(
+            String place, int readStatus, String read, int status, String text, String expected)
+            throws IOException {
+        String options =
+                HTTP + "--http-field v --http-cas 'PUT /{key}?cas={version:" + place + "}'";
+        assertThat(
+                        outcome(
+                                options,
+                                "cas",
+                                http(readStatus, read).replaceFirst("\r\n", "\r\nX-Index: 9\r\n"),
+                                http(status, text)))
+                .isEqualTo(expected);
+    }
 }

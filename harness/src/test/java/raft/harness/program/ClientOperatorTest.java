@@ -42,12 +42,13 @@ final class ClientOperatorTest {
                         CLIENT.replace("KIT", Path.of("../kit").toAbsolutePath().toString()));
         InetAddress loopback = InetAddress.getLoopbackAddress();
         return new ClientOperator(
-                Python.program(script),
-                Map.of(
-                        "a",
-                        new InetSocketAddress(loopback, 1),
-                        "b",
-                        new InetSocketAddress(loopback, 2)),
+                new ClientLauncher(
+                        Python.program(script),
+                        Map.of(
+                                "a",
+                                new InetSocketAddress(loopback, 1),
+                                "b",
+                                new InetSocketAddress(loopback, 2))),
                 folder,
                 Message.JSON.readTree(offer));
     }

@@ -48,8 +48,11 @@ final class ClientPoolTest {
                         folder.resolve("client.py"),
                         CLIENT.replace("START", String.valueOf(startSeconds)));
         return new ClientPool(
-                Python.program(script),
-                Map.of("n1", new InetSocketAddress(InetAddress.getLoopbackAddress(), 8000)),
+                new ClientLauncher(
+                        Python.program(script),
+                        Map.of(
+                                "n1",
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 8000))),
                 folder,
                 initMillis,
                 problems::add);

@@ -57,8 +57,7 @@ final class ClientProgramsTest {
         Path script = folder.resolve("client.py");
         Files.writeString(script, CLIENT.replace("PLACEHOLDER", special));
         return new ClientPrograms(
-                Python.program(script),
-                nodes,
+                new ClientLauncher(Python.program(script), nodes),
                 folder,
                 List.of("read", "write", "cas"),
                 completions::add,

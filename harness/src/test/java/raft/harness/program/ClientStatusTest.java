@@ -33,8 +33,9 @@ for line in sys.stdin:
 """
                                 .formatted(answer));
         return new ClientStatus(
-                Program.find("python3", List.of(script.toString())),
-                Map.of("a", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)),
+                new ClientLauncher(
+                        Program.find("python3", List.of(script.toString())),
+                        Map.of("a", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))),
                 folder);
     }
 

@@ -3,6 +3,8 @@ package raft.harness.program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +47,7 @@ final class LeaderQuestionTest {
     void leaderIsFoundByASlowCommandAndKnownWhileItIsAskedAgain() throws Exception {
         // No command ends before all three have begun.
         var question =
-                new LeaderQuestion(
+                question(
                         "cd FOLDER; touch {address}; until [ $(ls | wc -l) = 3 ]; do sleep .1; done;"
                                         .replace("FOLDER", folder.toString())
                                 + " sleep .5; case {address} in *:2) ;; *) exit 1; esac");
@@ -57,7 +60,7 @@ final class LeaderQuestionTest {
     /** The term matters: the lab waits for a leader only if some node reports a term above 0. */
     @Test
     void nodeWithoutAnswerStillHasATerm() throws Exception {
-        var question = new LeaderQuestion("case {address} in *:2) ;; *) sleep 9; esac");
+        var question = question("case {address} in *:2) ;; *) sleep 9; esac");
         var slow = question.ask(http, "db3", nodes.get("db3"), 60_000);
         question.awaitLeader(nodes, 10_000);
         assertThat(slow.join().words()).isEqualTo("took longer than 3 s");
@@ -68,7 +71,7 @@ final class LeaderQuestionTest {
     @Test
     void withoutALeaderTheLastAnswerOfEachNodeIsShown() throws IOException {
         var question =
-                new LeaderQuestion(
+                question(
                         "case {address} in *:1) exit 2;; *:2) exit 1; esac;"
                                 + " echo first >&2; echo no such module >&2; exit 7");
         assertThatThrownBy(() -> question.awaitLeader(nodes, 0))
@@ -80,11 +83,11 @@ final class LeaderQuestionTest {
     @Test
     void invalidUrlIsRefusedBeforeTheRun() throws IOException {
         for (String url : List.of("http://{host}:{port}/", "http:///leader")) {
-            assertThatThrownBy(() -> new LeaderQuestion(url))
+            assertThatThrownBy(() -> question(url))
                     .isInstanceOf(IOException.class)
                     .hasMessageContainingAll("--leader", url, "{address}");
         }
-        assertThat(ask(new LeaderQuestion("http://{address}/{host}"), "db1").leads()).isFalse();
+        assertThat(ask(question("http://{address}/{host}"), "db1").leads()).isFalse();
     }
 
     @ParameterizedTest
@@ -121,7 +124,7 @@ final class LeaderQuestionTest {
 
     @Test
     void nodesBehindPublishedPortsAreAskedThere() throws Exception {
-        var question = new LeaderQuestion("test {host}:8008 = 127.0.0.1:2");
+        var question = question("test {host}:8008 = 127.0.0.1:2");
         assertThat(question.ports()).containsExactly(8008);
         for (var node : nodes.entrySet()) {
             question.published(node.getKey(), Map.of(8008, node.getValue()));
@@ -134,8 +137,47 @@ final class LeaderQuestionTest {
     @ParameterizedTest
     @ValueSource(strings = {"redis-cli -h {host} role", "curl {host}:$PORT"})
     void questionWithoutAPortIsNotSentToThisMachine(String text) throws Exception {
-        var question = new LeaderQuestion(text);
+        var question = question(text);
         assertThatThrownBy(() -> question.published("db1", Map.of()))
                 .hasMessageContaining("--leader must name the port");
+    }
+
+    private static LeaderQuestion question(String text) throws IOException {
+        return new LeaderQuestion(text, Map.of("X-Token", "t"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void patternAfterTheUrlDecidesAmongNodesThatAllAnswer(boolean isInside) throws Exception {
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/",
+                exchange -> {
+                    byte[] text =
+                            ("{\"leader\": "
+                                            + "t"
+                                                    .equals(
+                                                            exchange.getRequestHeaders()
+                                                                    .getFirst("X-Token"))
+                                            + "}")
+                                    .getBytes(StandardCharsets.UTF_8);
+                    exchange.sendResponseHeaders(200, text.length);
+                    exchange.getResponseBody().write(text);
+                    exchange.close();
+                });
+        server.start();
+        try {
+            for (String pattern : List.of("^\\{\"leader\": true", "\"leader\": false")) {
+                var question = question("http://{address}/self " + pattern);
+                question.runInside(isInside ? List.of("env") : List.of());
+                assertThat(question.ask(http, "db1", server.getAddress(), 60_000).join().role())
+                        .isEqualTo(pattern.endsWith("true") ? "leader" : "follower");
+            }
+        } finally {
+            server.stop(0);
+        }
+        assertThatThrownBy(() -> question("http://{address}/self ("))
+                .hasMessageContaining("not a regular expression");
     }
 }

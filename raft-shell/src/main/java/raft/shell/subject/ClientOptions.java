@@ -34,7 +34,7 @@ final class ClientOptions {
             paramLabel = "URL|COMMAND",
             description =
                     "a URL or command that succeeds only for the leader; write {address} for the"
-                            + " node's host:port")
+                            + " node's host:port. A pattern after the URL must match the answer")
     @Nullable String leader;
 
     @Option(
@@ -60,7 +60,8 @@ final class ClientOptions {
             names = "--http-cas",
             paramLabel = "REQUEST",
             converter = Request.class,
-            description = "the same, if the key has the value {old}")
+            description =
+                    "the same, if the key has the value {old}, or the version {version:HEADER}")
     @Nullable String cas;
 
     @Option(

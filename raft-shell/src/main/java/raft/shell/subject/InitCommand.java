@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** {@code ./raft init}: writes the two files that a project needs. */
 @Command(
@@ -31,17 +32,19 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         header = "Write a client and an options file for your project",
         description =
-                "Write raft.options and client.py into the current folder, for you to fill in."
-                    + " After a run whose messages the lab did not understand, draft raft.names."
-                    + " Existing files stay as they are.",
+                "Write raft.options and a client into the current folder, for you to fill in. After"
+                    + " a run whose messages the lab did not understand, draft raft.names. Existing"
+                    + " files stay as they are.",
         footer = {
             "Examples:",
             "  raft init",
             "  raft init --run 'python3 server.py {index}' --port '{7000+index}'",
+            "  raft init --java",
             "  raft init --compose docker-compose.yml"
         })
 public final class InitCommand implements Callable<Integer> {
     private static final String CLIENT = "client.py";
+    private static final String JAVA_CLIENT = "LabClient.java";
     private static final Path LATEST = Path.of("histories", "latest");
 
     @Option(
@@ -62,6 +65,9 @@ public final class InitCommand implements Callable<Integer> {
             description = "test the services of this Compose file instead")
     @Nullable String compose;
 
+    @Option(names = "--java", description = "write the client in Java, not in Python")
+    boolean java;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
@@ -81,11 +87,13 @@ public final class InitCommand implements Callable<Integer> {
                             + " exists already; edit it, or remove it and run 'init' again");
         }
         // Many projects have a client of their own.
-        String client = Files.exists(Path.of(CLIENT)) ? "raftlab_" + CLIENT : CLIENT;
+        String client =
+                java ? JAVA_CLIENT : Files.exists(Path.of(CLIENT)) ? "raftlab_" + CLIENT : CLIENT;
         if (Files.exists(Path.of(client))) {
             out.println("kept " + client);
         } else {
-            try (InputStream template = InitCommand.class.getResourceAsStream("client.py.txt")) {
+            try (InputStream template =
+                    InitCommand.class.getResourceAsStream((java ? JAVA_CLIENT : CLIENT) + ".txt")) {
                 Files.copy(Objects.requireNonNull(template), Path.of(client));
             }
             out.println("wrote " + client + ": fill in 'read' and 'write'");
@@ -98,6 +106,13 @@ public final class InitCommand implements Callable<Integer> {
                         + (compose == null && (run == null || port == null)
                                 ? ": correct --run and --port"
                                 : ""));
+        if (!java
+                && Stream.of("pom.xml", "build.gradle", "build.gradle.kts")
+                        .map(Path::of)
+                        .anyMatch(Files::exists)) {
+            out.println(
+                    "For a client in Java, remove both and run: " + ShellWords.lab("init --java"));
+        }
         out.println("Then run: " + ShellWords.lab("test"));
         out.flush();
         return ExitStatus.VALID;
@@ -142,6 +157,11 @@ public final class InitCommand implements Callable<Integer> {
                                                         run, "python3 server.py {index}")),
                                         ShellWords.quoted(
                                                 Objects.requireNonNullElse(port, "{7000+index}")));
-        return FileFormat.OPTIONS.comment() + "\n" + nodes + "--client 'python3 " + client + "'\n";
+        String command =
+                java
+                        ? "# Name your store's jars after -cp. The lab adds its client kit.\n"
+                                + "--client 'java -cp lib/* "
+                        : "--client 'python3 ";
+        return FileFormat.OPTIONS.comment() + "\n" + nodes + command + client + "'\n";
     }
 }

@@ -20,6 +20,8 @@ final class RelativePaths {
     /** Options whose value may be a path, or a command line with paths in it. */
     private static final Set<String> COMMANDS = Set.of("--bin", "--client", "--leader", "--bug");
 
+    private static final String CLASS_PATH = "(.*:)?[^:]*(/\\*|\\.jar)(:.*)?";
+
     private RelativePaths() {}
 
     /**
@@ -60,10 +62,23 @@ final class RelativePaths {
                 .matcher(command)
                 .replaceAll(
                         word -> {
-                            String moved = file(word.group(), way);
+                            String moved =
+                                    word.group().matches(CLASS_PATH)
+                                            ? classPath(word.group(), way)
+                                            : file(word.group(), way);
                             return Matcher.quoteReplacement(
                                     moved.equals(word.group()) ? moved : ShellWords.quoted(moved));
                         });
+    }
+
+    private static String classPath(String word, Path way) {
+        return Stream.of(word.split(":", -1))
+                .map(
+                        part ->
+                                Files.exists(way.resolve(part.replaceFirst("\\*$", "")))
+                                        ? way.resolve(part).toString()
+                                        : part)
+                .collect(Collectors.joining(":"));
     }
 
     /**
