@@ -41,6 +41,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -83,6 +84,7 @@ final class Injector implements AutoCloseable {
      */
     private final Set<Danger> dangers = ConcurrentHashMap.newKeySet();
 
+    private final UnaryOperator<String> lastWords;
     private final List<String> crashes = new CopyOnWriteArrayList<>();
 
     /** Faults that switch on and off repeatedly, by fault ID. */
@@ -135,6 +137,7 @@ final class Injector implements AutoCloseable {
         this.packetQueues = new PacketQueues(hosts, all.workers());
         this.operations = new Operations(operator, statuses, new Returns());
         this.statuses = statuses;
+        this.lastWords = all::whatItSaid;
         this.damagedLogs =
                 new DamagedLogs(
                         name ->
@@ -352,8 +355,25 @@ final class Injector implements AutoCloseable {
 
     public List<String> warnings() {
         return nodes.values().stream()
-                .flatMap(node -> Stream.concat(node.process.warnings(), clockWarnings(node.host)))
+                .flatMap(
+                        node ->
+                                Stream.of(
+                                        node.process.warnings(),
+                                        clockWarnings(node.host),
+                                        startWarnings(node)))
+                .flatMap(lines -> lines)
                 .toList();
+    }
+
+    private Stream<String> startWarnings(Node node) {
+        String name = node.host.node();
+        return node.process.endsAtStart()
+                ? Stream.of(
+                        name
+                                + " ended by itself when the lab started it again, although no"
+                                + " fault had damaged its files"
+                                + lastWords.apply(name))
+                : Stream.empty();
     }
 
     private static Stream<String> clockWarnings(NodeHost host) {

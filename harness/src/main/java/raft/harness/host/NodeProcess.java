@@ -385,6 +385,18 @@ final class NodeProcess {
         }
     }
 
+    /**
+     * Returns whether the node ends at its start since a fault, although none has damaged its
+     * files.
+     */
+    boolean endsAtStart() {
+        try {
+            return harmed && killedBy.isEmpty() && !mayRefuse && !isSpoiled && !isRunning();
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
     /** Resumes or starts the node, no matter why it is paused or down. */
     FaultOutcome recover() {
         return guarded(

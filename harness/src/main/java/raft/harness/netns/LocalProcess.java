@@ -8,6 +8,7 @@ import raft.harness.host.Limits;
 import raft.harness.host.NodeControl;
 import raft.harness.os.OperatingSystem;
 import raft.harness.os.Signal;
+import raft.harness.program.NodeProcess;
 import raft.harness.program.Signals;
 
 import java.io.IOException;
@@ -263,17 +264,16 @@ exit $status\
     }
 
     /**
-     * Returns the last line of the node's output and the path of its log, to append to an error
-     * message.
+     * Returns the last line of the node's output, or the exception of a stack trace there, and the
+     * path of its log, to append to an error message.
      */
     String lastWords() {
-        String last;
-        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-            last = lines.filter(line -> !line.isBlank()).reduce("", (_, line) -> line.strip());
-        } catch (IOException e) {
-            last = "";
-        }
-
+        List<String> lines =
+                NodeProcess.tail(log, 0, log.toFile().length())
+                        .lines()
+                        .filter(line -> !line.isBlank())
+                        .toList();
+        String last = lines.isEmpty() ? "" : NodeProcess.cause(lines).strip();
         return (last.isEmpty() ? "; it printed nothing" : "; its last log line: " + last)
                 + " (log: "
                 + log

@@ -98,7 +98,8 @@ final class DamageScriptTest {
 
     /** The log was changed at second 100, and two other files just after it. */
     private void writeGossipAndSyncTheLog(long syncSecond) throws IOException {
-        Files.delete(data.resolve("preallocated")); Files.setLastModifiedTime(log, FileTime.fromMillis(100_000));
+        Files.delete(data.resolve("preallocated"));
+        Files.setLastModifiedTime(log, FileTime.fromMillis(100_000));
         for (String name : new String[] {"gossip", "output"}) {
             Files.setLastModifiedTime(
                     Files.writeString(data.resolve(name), "text"),
