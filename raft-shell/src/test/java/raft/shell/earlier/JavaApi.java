@@ -33,7 +33,8 @@ final class JavaApi {
     static String lab() {
         return String.join(
                 File.pathSeparator,
-                List.of("harness", "harness/checker", "harness/checker-junit").stream()
+                List.of("harness", "harness/checker", "harness/checker-junit", "harness/client-kit")
+                        .stream()
                         .map(module -> HOME.resolve(module).resolve("target/classes").toString())
                         .toList());
     }
