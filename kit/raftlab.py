@@ -32,8 +32,7 @@ from raftlab_traffic import Traffic, is_refused
 
 TYPE_CHECKING = False  # Importing 'typing' would slow down the start of every client.
 if TYPE_CHECKING:
-    from typing import Any, Callable, TypeVar
-    Kept = TypeVar("Kept")
+    from typing import Any, Callable
 
 # The answers for the lab get a channel of their own, so that print() cannot disturb them.
 _answers = os.fdopen(os.dup(1), "w")
@@ -106,13 +105,12 @@ class Node:
         """What after_first_start has returned."""
         return _cluster.get("secret")
 
-    def keep(self, factory: Callable[[], Kept]) -> Kept:
+    def keep(self, factory: Callable[[], Any]) -> Any:
         """Returns an object that lives from request to request. After an error with an unknown outcome, the factory makes a new one."""
         self._factory = factory
         if self._kept is None:
             self._kept = factory()
-        kept: Kept = self._kept
-        return kept
+        return self._kept
 
     def _keep_again(self) -> None:
         """Comes before the user's function, so a failure proves that the request was not sent."""

@@ -127,23 +127,31 @@ final class ClientProbes {
      */
     void startClients() throws IOException, InterruptedException {
         long crashingUntil = System.nanoTime() + CRASHING_MILLIS * 1_000_000;
-        do {
-            pool.startOneEach();
-            for (String node : pool.names()) {
-                Problem problem = pool.takeProblem(node);
-                if (problem != null && problem.isLasting()) {
-                    throw new IOException(client + " " + problem.words());
-                }
-                // Without an init_ok, the lab does not know which steps must come before the
-                // probes.
-                if (problem != null && pool.initOk().isEmpty()) {
-                    if (System.nanoTime() - crashingUntil > 0) {
-                        throw new IOException(crashed(node, problem));
-                    }
-                    Thread.sleep(ClientPool.RESTART_MILLIS);
-                }
+        for (String crash = startOneEach(); !crash.isEmpty(); crash = startOneEach()) {
+            if (System.nanoTime() - crashingUntil > 0) {
+                throw new IOException(crash);
             }
-        } while (pool.initOk().isEmpty());
+            Thread.sleep(ClientPool.RESTART_MILLIS);
+        }
+    }
+
+    /**
+     * Describes a crash that has left the lab without any init_ok, or returns "". Without one, it
+     * does not know which steps must come before the probes.
+     */
+    private String startOneEach() throws IOException, InterruptedException {
+        pool.startOneEach();
+        String crash = "";
+        for (String node : pool.names()) {
+            Problem problem = pool.takeProblem(node);
+            if (problem != null && problem.isLasting()) {
+                throw new IOException(client + " " + problem.words());
+            }
+            if (problem != null && pool.initOk().isEmpty()) {
+                crash = crashed(node, problem);
+            }
+        }
+        return crash;
     }
 
     private String crashed(String node, Problem crash) {

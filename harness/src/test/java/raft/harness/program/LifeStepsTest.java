@@ -31,7 +31,7 @@ def note(*words):
         notes.write(" ".join(map(str, words)) + "\\n")
 def read(node, key): return None
 def write(node, key, value): pass
-%s
+FUNCTIONS
 raftlab.serve()
 """;
 
@@ -39,7 +39,9 @@ raftlab.serve()
     private final BlockingQueue<String> remarks = new LinkedBlockingQueue<>();
 
     private ClientPrograms clients(String functions) throws IOException {
-        Path script = Files.writeString(folder.resolve("client.py"), CLIENT.formatted(functions));
+        Path script =
+                Files.writeString(
+                        folder.resolve("client.py"), CLIENT.replace("FUNCTIONS", functions));
         InetAddress loopback = InetAddress.getLoopbackAddress();
         return new ClientPrograms(
                 new ClientLauncher(
