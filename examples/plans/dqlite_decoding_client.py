@@ -1,12 +1,12 @@
-"""The same client, which also decodes the messages between the nodes. Use it with --client 'python3 decoding_client.py'.
+"""The client of examples/stores/dqlite, which also decodes the messages between the nodes. Use it from that folder.
 
 The lab can then aim faults at single messages, and check Raft's rules.
 """
+import runpy
 import struct
 from typing import Any
 
 import raftlab
-from client import FUNCTIONS
 
 APPEND, APPEND_RESULT, VOTE, VOTE_RESULT, SNAPSHOT, TIMEOUT_NOW = range(1, 7)
 CONNECT = 11
@@ -43,4 +43,4 @@ def decode(data: bytes) -> tuple[dict[str, Any] | None, int] | None:
     return ({**message, "term": term}, length) if len(data) >= length else None
 
 
-raftlab.serve(decode=decode, **FUNCTIONS)
+raftlab.serve(decode=decode, **runpy.run_path("client.py")["FUNCTIONS"])
