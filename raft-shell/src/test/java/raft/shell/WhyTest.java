@@ -117,6 +117,17 @@ final class WhyTest {
     }
 
     @Test
+    void twoOfFourNodesMayBeAMajorityWhileAMemberIsAway() throws IOException {
+        role(0, "n4", "follower", 1);
+        fault(900, "inject", "membership-remove-leader", "remove n1");
+        fault(1_000, "inject", "partition-halves", "cut [n1->n3, n1->n4, n2->n3, n2->n4]");
+        operation(1_100, "n4", "write", "5");
+        operation(1_600, "n2", "read", "null");
+
+        assertThat(why()).startsWith("Stale read").doesNotContain("could not reach a majority");
+    }
+
+    @Test
     void aReadOfAnIsolatedLeaderIsStale() throws IOException {
         fault(1_000, "inject", "partition-leader-alone", "cut [n1->n2, n1->n3, n2->n1, n3->n1]");
         role(1_500, "n2", "leader", 2);

@@ -291,18 +291,19 @@ record NodeLane(
         /**
          * Combines what the node reported with what the harness saw. The harness's status samples
          * show whether the node answered. The role in a sample is used only if the node has not
-         * reported a role since it was last down.
+         * reported a role since it was last down, or if its reports never reach that term.
          */
         private List<Role> roles(List<Change> changes) {
             List<Role> roles = new ArrayList<>();
             int next = 0;
             boolean reported = false;
+            long lastTerm = changes.stream().mapToLong(Change::term).max().orElse(0);
             for (Role sample : samples) {
                 while (next < changes.size() && changes.get(next).micros() <= sample.micros()) {
                     reported |= add(roles, changes.get(next++));
                 }
                 boolean down = sample.role().equals("down");
-                if (down || !reported) {
+                if (down || !reported || sample.term() > lastTerm) {
                     add(roles, sample);
                 }
                 reported &= !down;

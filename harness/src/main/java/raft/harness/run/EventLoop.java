@@ -93,7 +93,13 @@ final class EventLoop {
     private long observeEveryNanos() {
         if (run.plan.isPaced()) {
             long electionNanos = run.electionMillis() * 1_000_000;
-            return run.cluster.hearsRaft() ? 2 * electionNanos : electionNanos / 3;
+            // If the recorded roles come from a client's status, rare samples would miss whole
+            // terms.
+            long heardNanos =
+                    run.cluster.speed() > 1
+                            ? 2 * electionNanos
+                            : Math.min(2 * electionNanos, OBSERVE_EVERY_NANOS);
+            return run.cluster.hearsRaft() ? heardNanos : electionNanos / 3;
         }
         return schedule.awaitsEvent() ? OBSERVE_SOON_NANOS : OBSERVE_EVERY_NANOS;
     }

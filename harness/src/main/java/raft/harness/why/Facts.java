@@ -104,6 +104,14 @@ public record Facts(
                                                 .filter(fault -> fault.lasts(fromNanos, toNanos))
                                                 .anyMatch(fault -> fault.separates(node, other)))
                         .count();
-        return lostCount > 0 && roles.size() - lostCount <= roles.size() / 2;
+        // While a member is away, fewer nodes may be a majority.
+        int memberCount =
+                roles.size()
+                        - (faults.stream()
+                                        .anyMatch(
+                                                fault -> fault.mayChangeMembers(fromNanos, toNanos))
+                                ? 1
+                                : 0);
+        return lostCount > 0 && roles.size() - lostCount <= memberCount / 2;
     }
 }

@@ -5,6 +5,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.Value;
 import raft.harness.faults.FaultEffect;
+import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.RecordedAction;
 
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A fault from its injection to its end, as recorded in the history. Times are nanoseconds since
@@ -76,6 +78,18 @@ public record FaultSpan(
     /** Returns whether the fault was proven to be active from one moment to another. */
     boolean lasts(long fromNanos, long toNanos) {
         return tookEffect(fromNanos) && activeUntil(toNanos) == toNanos;
+    }
+
+    /** Returns whether the cluster may have had other members at some moment between two others. */
+    boolean mayChangeMembers(long fromNanos, long toNanos) {
+        return askedNanos <= toNanos
+                && !isHealedAt(fromNanos)
+                && !status.equals("skipped")
+                && Stream.of(FaultKind.values())
+                        .anyMatch(
+                                kind ->
+                                        kind.family() == FaultKind.Family.MEMBERSHIP
+                                                && kind.label().equals(kind()));
     }
 
     /** Returns whether the fault lets no request and answer pass between two nodes. */
