@@ -36,6 +36,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -85,6 +86,7 @@ final class Injector implements AutoCloseable {
     private final Set<Danger> dangers = ConcurrentHashMap.newKeySet();
 
     private final UnaryOperator<String> lastWords;
+    private final AtomicBoolean isRetrying = new AtomicBoolean();
     private final List<String> crashes = new CopyOnWriteArrayList<>();
 
     /** Faults that switch on and off repeatedly, by fault ID. */
@@ -242,6 +244,30 @@ final class Injector implements AutoCloseable {
     }
 
     public CompletableFuture<FaultOutcome> heal(ActiveFault fault) {
+        return undo(fault)
+                .whenComplete(
+                        (_, _) -> {
+                            if (operations.isOverdue()
+                                    && !(fault.action() instanceof FaultAction.Membership)) {
+                                retryReturn();
+                            }
+                        });
+    }
+
+    /** Otherwise the member would stay away until the end, and later faults might aim at it. */
+    private void retryReturn() {
+        if (isRetrying.compareAndSet(false, true)) {
+            var _ =
+                    requests.submit(
+                            () -> {
+                                isRetrying.set(false);
+                                operations.retry();
+                                return NOTHING_LEFT;
+                            });
+        }
+    }
+
+    private CompletableFuture<FaultOutcome> undo(ActiveFault fault) {
         String impossible = obstacles.to(fault.action());
         if (!impossible.isEmpty()) {
             return CompletableFuture.completedFuture(Findings.of(Status.SKIPPED, impossible));

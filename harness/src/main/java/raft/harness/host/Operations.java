@@ -11,7 +11,9 @@ import raft.harness.system.Operator;
 
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -55,6 +57,13 @@ final class Operations {
     private @Nullable Absence absence;
     private List<String> members = List.of();
     private String problem = "";
+
+    /** Whether the absent member should be back, but adding it has failed. */
+    private volatile boolean isOverdue;
+
+    /** The proofs for members that returned only at a {@link #retry}, by fault. */
+    private final Map<Long, FaultOutcome> lateReturns = new HashMap<>();
+
     private int turn;
 
     Operations(Supplier<Operator> operator, StatusProbe statuses, Returns returns) {
@@ -121,15 +130,35 @@ final class Operations {
      */
     FaultOutcome restore(long fault) {
         if (absence == null || absence.fault != fault) {
-            return Findings.of(Status.SKIPPED, "this fault removed no member");
+            return lateReturns.getOrDefault(
+                    fault, Findings.of(Status.SKIPPED, "this fault removed no member"));
         }
-        String node = absence.node;
-        if (absence.stage == Stage.ASKED
+        FaultOutcome outcome = bringBack(absence);
+        isOverdue = absence != null;
+        return outcome;
+    }
+
+    /** Any thread may call this. */
+    boolean isOverdue() {
+        return isOverdue;
+    }
+
+    /** Tries again to add a member, because the fault that was in the way may have ended. */
+    void retry() {
+        if (isOverdue && absence != null) {
+            long fault = absence.fault;
+            lateReturns.put(fault, restore(fault));
+        }
+    }
+
+    private FaultOutcome bringBack(Absence away) {
+        long fault = away.fault;
+        String node = away.node;
+        if (away.stage == Stage.ASKED
                 && !repeat(node, via -> isMember(via, node) || !members.isEmpty())) {
             return Findings.of(Status.INDETERMINATE, "the members are unknown" + problem);
         }
-        if (absence.stage == Stage.REMOVED
-                || (absence.stage == Stage.ASKED && !members.contains(node))) {
+        if (away.stage == Stage.REMOVED || (away.stage == Stage.ASKED && !members.contains(node))) {
             FaultOutcome emptied =
                     operator.get().rejoinsEmpty()
                             ? returns.empty(fault, node)
