@@ -2,6 +2,7 @@
 # random histories for each model. They also kill the lab at every stage of a run, and check that './raft clean' removes everything.
 # And they run the longest tests in containers: a Swarm, ZooKeeper, Hazelcast, TLS and every workload.
 # They check that the public histories of Elle get their published verdicts.
+# The job "stores" runs the examples in examples/stores.
 # The job "platforms" tries the lab on Debian 13, current Docker and Podman.
 name: long-tests
 on:
@@ -51,6 +52,34 @@ jobs:
           name: test-reports
           path: "**/target/*-reports"
           retention-days: 60
+  stores:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        store: [consul, dqlite, microraft, mongodb, postgresql, ratis, sofajraft]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        if: contains(fromJSON('["consul", "mongodb", "postgresql"]'), matrix.store)
+      - name: Install dqlite, whose script needs Debian
+        if: matrix.store == 'dqlite'
+        run: docker run --rm -v "$PWD/examples/stores/dqlite:/store" debian:13 sh -c 'apt-get update -q && /store/install'
+      - run: ./raft --version
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" examples/stores/try ${{ matrix.store }}
+      - name: Keep the runs
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: store-${{ matrix.store }}
+          path: examples/stores/*/histories
+          retention-days: 14
   platforms:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
