@@ -8,7 +8,7 @@ import tools.jackson.core.JsonParser;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,11 +86,14 @@ public final class Kits {
         return words;
     }
 
+    /**
+     * Returns the jar or the folder of a class. Its code source would be unknown if it comes from
+     * the class cache of a lab that was moved.
+     */
     private static Path location(Class<?> type) {
-        try {
-            return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException("the jar of " + type + " is not a file", e);
-        }
+        String name = type.getName().replace('.', '/') + ".class";
+        String url = String.valueOf(type.getResource("/" + name));
+        String root = url.substring(0, url.length() - name.length());
+        return Path.of(URI.create(root.replaceFirst("^jar:(.*)!/$", "$1")));
     }
 }
