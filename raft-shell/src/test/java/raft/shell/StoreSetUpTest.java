@@ -96,7 +96,8 @@ raftlab.serve(read=get, write=lambda node, key, value: get(node, f"{key}={value}
                 start(
                         "test",
                         project,
-                        "test --faults kill-all --time-limit 6s --rate 40 --seed 1 --store runs");
+                        "test --faults kill-all --time-limit 6s --rate 40 --concurrency 1 --seed 1"
+                                + " --store runs");
 
         assertThat(test.awaitEnd()).as("%s", test.out()).isZero();
         assertThat(test.out()).doesNotContain(TOKEN, KEY);
