@@ -471,6 +471,19 @@ one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted
     }
 
     @Test
+    void twoOfFourVotersMayCommitButTheLeaderAloneMayNot() {
+        Scene four = new Scene("", true);
+        four.beginCalmly(4);
+        four.messages.endCalm();
+        four.accept(four.append(1, 2, 1, 3, 1, 4, 3));
+        four.append(1, 2, 1, 7, 1, 1, 7);
+        assertThat(four.broken()).isEmpty();
+
+        four.append(1, 2, 1, 8, 1, 0, 8);
+        assertThat(four.broken()).singleElement().asString().contains("only 1 of the nodes");
+    }
+
+    @Test
     void halfOfAnEvenClusterMayCommitBecauseEveryElectionMeetsIt() {
         assertThat(IntStream.rangeClosed(1, 7).map(CommitRules::quorum))
                 .containsExactly(1, 2, 2, 2, 3, 3, 4);

@@ -37,10 +37,14 @@ final class Scene {
     }
 
     void beginCalmly() {
-        elect(1, 1, 0, 0, 2, 3, 4, 5);
+        beginCalmly(5);
+    }
+
+    void beginCalmly(int voterCount) {
+        elect(1, 1, 0, 0, IntStream.rangeClosed(2, voterCount).toArray());
         for (int step = 0; step < 5; step++) {
             int before = Math.min(step, 3);
-            for (int follower = 2; follower <= 5; follower++) {
+            for (int follower = 2; follower <= voterCount; follower++) {
                 accept(
                         append(
                                 1,
