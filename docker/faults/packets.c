@@ -372,7 +372,10 @@ int main(int count, char **words) {
   struct sockaddr_nl self = {AF_NETLINK};
   if (netlink < 0 || bind(netlink, (struct sockaddr *)&self, sizeof self)) die("netlink");
   int size = 16 << 20;
-  setsockopt(netlink, SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof size);
+  /* A user namespace may not force the size, so it takes as much as the system allows. */
+  if (setsockopt(netlink, SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof size)) {
+    setsockopt(netlink, SOL_SOCKET, SO_RCVBUF, &size, sizeof size);
+  }
   /* This fails if the kernel has no IPv6. Then there are no IPv6 packets to copy either. */
   raw6 = raw_socket(AF_INET6);
   raw4 = raw_socket(AF_INET);

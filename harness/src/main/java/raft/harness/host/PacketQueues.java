@@ -39,13 +39,7 @@ final class PacketQueues {
     private static final int PROBES_MIN = 50;
     private static final int PROBES_MAX = 2_500;
 
-    /**
-     * To prove a delay, this class sends probe packets. If delay plus jitter is at most this limit,
-     * it waits for them to arrive. A longer delay counts as proven if no probe arrives within
-     * {@link #SILENCE_MILLIS}.
-     */
-    private static final int WAIT_MILLIS_MAX = 6_000;
-
+    /** How long the lab looks for probes that must not arrive yet. */
     private static final int SILENCE_MILLIS = 1_000;
 
     /** Extra time that a busy machine may need until all packets are counted. */
@@ -202,39 +196,26 @@ final class PacketQueues {
 
     // ---- Proofs ----
 
-    /** Results of the probes on one link. */
-    private record Seen(int sent, long arrived, Statistics before, Statistics after) {
-        long seen() {
-            return after.seen() - before.seen();
-        }
-
-        long held() {
-            return after.held() - before.held();
-        }
-
-        double meanMillis() {
-            return held() == 0 ? 0 : (after.allMicros() - before.allMicros()) / 1e3 / held();
-        }
-    }
-
     private FaultOutcome prove(Packets packets) throws IOException {
-        List<String> evidence = new ArrayList<>();
         List<Link> links = between(packets);
-        boolean proven = !links.isEmpty();
+        List<FaultOutcome> outcomes = new ArrayList<>();
         for (String tool : tools(host(hosts.firstKey()))) {
-            Map<Link, Seen> seen = probe(tool, links, probes(packets), heldMillisMax(links));
-            for (Link link : links) {
-                Seen there = seen.get(link);
-                proven &= there != null && shows(there, packets, on(link).size() == 1);
-                evidence.add(
-                        (tool.equals("iptables") ? "IPv4" : "IPv6")
-                                + " probes on "
-                                + link
-                                + ": "
-                                + (there == null ? "not sent" : words(there, packets)));
-            }
+            Map<Link, PacketProbes> seen =
+                    probe(tool, links, probes(packets), heldMillisMax(links));
+            seen.forEach(
+                    (link, there) ->
+                            outcomes.add(
+                                    Findings.of(
+                                            there.show(packets, on(link).size() == 1)
+                                                    ? Status.INSTALLED
+                                                    : Status.INDETERMINATE,
+                                            (tool.equals("iptables") ? "IPv4" : "IPv6")
+                                                    + " probes on "
+                                                    + link
+                                                    + ": "
+                                                    + there.words(packets))));
         }
-        return new FaultOutcome(proven ? Status.INSTALLED : Status.INDETERMINATE, evidence);
+        return Findings.all(outcomes);
     }
 
     private List<Link> between(Packets packets) {
@@ -287,66 +268,6 @@ final class PacketQueues {
     }
 
     /**
-     * Whether the probes show the effect of the fault.
-     *
-     * @param alone whether no other fault affects the link; another one could also hold or
-     *     duplicate packets
-     */
-    private static boolean shows(Seen seen, Packets packets, boolean alone) {
-        if (seen.seen() < seen.sent) {
-            return false;
-        }
-        return switch (packets) {
-            case FaultAction.PacketHold _ ->
-                    throw new IllegalArgumentException(FaultAction.PacketHold.ONLY_PROGRAMS);
-            case FaultAction.PacketDelay(var links, int delay, int jitter) ->
-                    delay + jitter > WAIT_MILLIS_MAX
-                            ? seen.arrived == 0
-                            : seen.arrived > 0
-                                    && seen.held() > 0
-                                    && seen.after.leastMicros() >= 1_000L * (delay - jitter)
-                                    && seen.meanMillis() >= delay - jitter / 2.0;
-            case FaultAction.PacketReordering(var links, int percent, int delay) ->
-                    isShare(seen.held(), seen, percent, alone) && seen.meanMillis() >= delay;
-            case FaultAction.PacketDuplication(var links, int percent) ->
-                    isShare(seen.after.doubled() - seen.before.doubled(), seen, percent, alone);
-            case FaultAction.PacketCorruption(var links, int percent) ->
-                    isShare(seen.after.corrupted() - seen.before.corrupted(), seen, percent, alone);
-            case FaultAction.PacketRate ignored -> false;
-            case FaultAction.PacketLoss ignored -> false;
-        };
-    }
-
-    /**
-     * Whether the count is within about four standard deviations of the expected value, and not 0.
-     * If other faults affect the link too, the count may be higher.
-     */
-    private static boolean isShare(long count, Seen seen, int percent, boolean alone) {
-        double share = percent / 100.0;
-        double expected = share * seen.seen();
-        double tolerance = 4 * Math.sqrt(seen.seen() * share * (1 - share)) + 2;
-        return count > 0
-                && count >= expected - tolerance
-                && (!alone || count <= expected + tolerance);
-    }
-
-    private static String words(Seen seen, Packets packets) {
-        return String.format(
-                Locale.ROOT,
-                "%d sent, %d arrived; of %d packets that entered the queue, %d were held (%.1f ms"
-                        + " on average, minimum %.1f ms), %d duplicated, %d corrupted; fault: %s",
-                seen.sent,
-                seen.arrived,
-                seen.seen(),
-                seen.held(),
-                seen.meanMillis(),
-                seen.after.leastMicros() / 1e3,
-                seen.after.doubled() - seen.before.doubled(),
-                seen.after.corrupted() - seen.before.corrupted(),
-                PacketRules.stage(packets));
-    }
-
-    /**
      * Proves that packets on the fault's links no longer enter a queue. Links that other faults
      * still affect are skipped.
      */
@@ -356,23 +277,23 @@ final class PacketQueues {
         boolean gone = true;
         for (String tool : tools(host(hosts.firstKey()))) {
             List<Link> free = links.stream().filter(link -> on(link).isEmpty()).toList();
-            Map<Link, Seen> seen = probe(tool, free, PROBES_MIN, 0);
+            Map<Link, PacketProbes> seen = probe(tool, free, PROBES_MIN, 0);
             String family = tool.equals("iptables") ? "IPv4" : "IPv6";
             for (Link link : links) {
-                Seen there = seen.get(link);
+                PacketProbes there = seen.get(link);
                 if (there == null) {
                     evidence.add(link + " is still affected by another fault");
                     continue;
                 }
-                gone &= there.seen() == 0 && there.arrived > 0 && there.arrived <= there.sent;
+                gone &= there.seen() == 0 && there.arrived() > 0 && there.arrived() <= there.sent();
                 evidence.add(
                         String.format(
                                 Locale.ROOT,
                                 "%s probes on %s: %d sent, %d arrived, %d entered a queue",
                                 family,
                                 link,
-                                there.sent,
-                                there.arrived,
+                                there.sent(),
+                                there.arrived(),
                                 there.seen()));
             }
         }
@@ -385,7 +306,7 @@ final class PacketQueues {
      *
      * @param heldMillis how long the faults may hold a packet
      */
-    private Map<Link, Seen> probe(String tool, List<Link> links, int count, int heldMillis)
+    private Map<Link, PacketProbes> probe(String tool, List<Link> links, int count, int heldMillis)
             throws IOException {
         Map<Link, Statistics> before = statistics(links);
         everyHost.check(
@@ -403,7 +324,7 @@ final class PacketQueues {
                                         COMMAND_MILLIS);
                     }
                 });
-        boolean waits = heldMillis <= WAIT_MILLIS_MAX;
+        boolean waits = heldMillis <= PacketProbes.WAIT_MILLIS_MAX;
         long deadline =
                 System.nanoTime()
                         + TimeUnit.MILLISECONDS.toNanos(
@@ -417,11 +338,11 @@ final class PacketQueues {
         // packets.c writes its statistics with a short delay.
         pause();
         Map<Link, Statistics> after = statistics(links);
-        Map<Link, Seen> seen = new TreeMap<>();
+        Map<Link, PacketProbes> seen = new TreeMap<>();
         for (Link link : links) {
             seen.put(
                     link,
-                    new Seen(
+                    new PacketProbes(
                             count,
                             arrived.getOrDefault(link, 0L),
                             before.getOrDefault(link, Statistics.NONE),
