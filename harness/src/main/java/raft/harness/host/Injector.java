@@ -36,7 +36,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -86,7 +85,7 @@ final class Injector implements AutoCloseable {
     private final Set<Danger> dangers = ConcurrentHashMap.newKeySet();
 
     private final UnaryOperator<String> lastWords;
-    private final AtomicBoolean isRetrying = new AtomicBoolean();
+
     private final List<String> crashes = new CopyOnWriteArrayList<>();
 
     /** Faults that switch on and off repeatedly, by fault ID. */
@@ -247,24 +246,10 @@ final class Injector implements AutoCloseable {
         return undo(fault)
                 .whenComplete(
                         (_, _) -> {
-                            if (operations.isOverdue()
-                                    && !(fault.action() instanceof FaultAction.Membership)) {
-                                retryReturn();
+                            if (!(fault.action() instanceof FaultAction.Membership)) {
+                                operations.retryOn(requests);
                             }
                         });
-    }
-
-    /** Otherwise the member would stay away until the end, and later faults might aim at it. */
-    private void retryReturn() {
-        if (isRetrying.compareAndSet(false, true)) {
-            var _ =
-                    requests.submit(
-                            () -> {
-                                isRetrying.set(false);
-                                operations.retry();
-                                return NOTHING_LEFT;
-                            });
-        }
     }
 
     private CompletableFuture<FaultOutcome> undo(ActiveFault fault) {

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -64,6 +65,7 @@ final class Operations {
     /** The proofs for members that returned only at a {@link #retry}, by fault. */
     private final Map<Long, FaultOutcome> lateReturns = new HashMap<>();
 
+    private final AtomicBoolean isRetryQueued = new AtomicBoolean();
     private int turn;
 
     Operations(Supplier<Operator> operator, StatusProbe statuses, Returns returns) {
@@ -138,13 +140,24 @@ final class Operations {
         return outcome;
     }
 
-    /** Any thread may call this. */
-    boolean isOverdue() {
-        return isOverdue;
+    /**
+     * Tries again to add an overdue member, because the fault that was in the way may have ended.
+     * Otherwise the member would stay away until the end, and later faults might aim at it. Any
+     * thread may call this.
+     */
+    void retryOn(Lane lane) {
+        if (isOverdue && isRetryQueued.compareAndSet(false, true)) {
+            var _ =
+                    lane.submit(
+                            () -> {
+                                retry();
+                                return true;
+                            });
+        }
     }
 
-    /** Tries again to add a member, because the fault that was in the way may have ended. */
-    void retry() {
+    private void retry() {
+        isRetryQueued.set(false);
         if (isOverdue && absence != null) {
             long fault = absence.fault;
             lateReturns.put(fault, restore(fault));

@@ -110,19 +110,26 @@ final class OperationsTest {
         assertThat(deeds).startsWith("empty", "start", "add");
     }
 
+    private void retry() {
+        try (var lane = new Lane("requests")) {
+            operations.retryOn(lane);
+            lane.submit(() -> true).join();
+        }
+    }
+
     @Test
     void retryBringsAMemberBackOnlyAfterItsHealHasFailedAndKeepsTheProof() {
         assertThat(operations.remove(1, "n3").status()).isEqualTo(Status.INSTALLED);
-        operations.retry();
+        retry();
         assertThat(members).doesNotContain("n3");
 
         nextStart = Status.INDETERMINATE;
         assertThat(operations.restore(1).status()).isEqualTo(Status.INDETERMINATE);
         nextStart = Status.INSTALLED;
-        operations.retry();
+        retry();
 
         assertThat(members).contains("n3");
-        assertThat(operations.isOverdue()).isFalse();
+
         assertThat(operations.restore(1).status()).isEqualTo(Status.INSTALLED);
     }
 }
