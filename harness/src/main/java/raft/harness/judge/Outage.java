@@ -33,7 +33,9 @@ public final class Outage {
     /** Leaves out a time in which the lab sent no such operation. */
     void excuse(long fromNanos, long toNanos) {
         lastSuccessNanos += toNanos - Math.max(fromNanos, lastSuccessNanos);
-        excusedNanos += toNanos - fromNanos;
+        if (healedNanos >= 0) {
+            excusedNanos += toNanos - Math.max(fromNanos, healedNanos);
+        }
     }
 
     /** Counts the time since the last success, unless the operations have returned. */

@@ -280,8 +280,9 @@ public final class RunRecord {
                 || Outcomes.Ending.COMPARE_FAILED.error("").equals(event.error());
     }
 
-    /** Records that all faults are gone. */
+    /** Records that all faults are gone. The lab has sent nothing since the workload ended. */
     public void healed(long nanos) {
+        openOutages().forEach(one -> one.forEach(outage -> outage.excuse(workloadNanos, nanos)));
         healedNanos = nanos;
         outages.forEach(outage -> outage.healed(nanos));
     }

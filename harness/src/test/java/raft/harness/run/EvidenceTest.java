@@ -266,6 +266,17 @@ final class EvidenceTest {
     }
 
     @Test
+    void slowHealAfterTheWorkloadIsNoOutage() throws Exception {
+        cluster.healNanos = 8 * SECOND;
+        var lasting = new PlannedFault(1, FaultKind.PAUSE_ONE, 2_000, 19_900, NODES);
+        Results results = run("register", new FaultPlan(List.of(lasting)));
+        assertThat(results.faults().getFirst().healedMillis()).isGreaterThan(27_000);
+        assertThat(results.availability().longestUnavailableMillis()).isLessThan(1_000);
+        assertThat(results.faults().getFirst().longestUnavailableMillis()).isLessThan(1_000);
+        assertThat(results.faults().getFirst().recoveryMillis()).isBetween(0L, 200L);
+    }
+
+    @Test
     void onlyARateThatTheUserNamedCanBeMissed() throws Exception {
         rate = 5_000;
         namesRate = true;
