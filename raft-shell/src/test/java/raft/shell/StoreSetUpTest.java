@@ -65,6 +65,10 @@ raftlab.serve(read=get, write=lambda node, key, value: get(node, f"{key}={value}
 --client 'python3 client.py' --leader 'http://{address}/state role: leader'
 """;
 
+    private static final String KILL_ALL =
+            "test --faults kill-all --time-limit 6s --rate 40 --concurrency 1 --seed 1 --store"
+                    + " runs";
+
     @TempDir private Path folder;
 
     @BeforeAll
@@ -81,10 +85,9 @@ raftlab.serve(read=get, write=lambda node, key, value: get(node, f"{key}={value}
                 List.of(words.split(" ")));
     }
 
-    @Test
-    void storeIsUnsealedAfterEachStartAndItsSecretsStayOutOfTheRun() throws Exception {
+    private Path projectWith(String store) throws IOException {
         Path project = Files.createDirectory(folder.resolve("project"));
-        Files.writeString(project.resolve("store.py"), STORE);
+        Files.writeString(project.resolve("store.py"), store);
         Files.writeString(project.resolve("client.py"), CLIENT);
         Files.writeString(project.resolve("raft.options"), OPTIONS);
         Files.writeString(
@@ -92,12 +95,13 @@ raftlab.serve(read=get, write=lambda node, key, value: get(node, f"{key}={value}
                 "{\"data\": \"{data}\", \"port\": {port}, \"format\": \"it's %d{ISO8601}"
                         + " $HOME\"}\n");
 
-        CommandRun test =
-                start(
-                        "test",
-                        project,
-                        "test --faults kill-all --time-limit 6s --rate 40 --concurrency 1 --seed 1"
-                                + " --store runs");
+        return project;
+    }
+
+    @Test
+    void storeIsUnsealedAfterEachStartAndItsSecretsStayOutOfTheRun() throws Exception {
+        Path project = projectWith(STORE);
+        CommandRun test = start("test", project, KILL_ALL);
 
         assertThat(test.awaitEnd()).as("%s", test.out()).isZero();
         assertThat(test.out()).doesNotContain(TOKEN, KEY);
@@ -114,6 +118,23 @@ raftlab.serve(read=get, write=lambda node, key, value: get(node, f"{key}={value}
                         .doesNotContain(TOKEN, KEY);
             }
         }
+    }
+
+    @Test
+    @Tag("nightly")
+    void nodeThatEndsAtItsSecondStartIsNamedWithItsLastWords() throws Exception {
+        String locks =
+                "if os.path.exists(settings['data'] + '/log'): sys.exit('the folder is locked')\n";
+        CommandRun test =
+                start(
+                        "test",
+                        projectWith(STORE.replace("log = open", locks + "log = open")),
+                        KILL_ALL);
+
+        assertThat(test.awaitEnd()).as("%s", test.out()).isEqualTo(2);
+        assertThat(test.out())
+                .containsPattern(
+                        "n1 ended by itself when the lab started it again.*the folder is locked");
     }
 
     @Test
