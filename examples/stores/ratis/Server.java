@@ -131,14 +131,30 @@ public class Server {
                 if (words[0].equals("add")) {
                     members.add(peers.get(words[1]));
                 }
-                return text(server.setConfiguration(new SetConfigurationRequest(
-                        ClientId.randomId(), server.getId(), GROUP, 1, members)));
+                return setMembers(members);
             case "transfer":
-                return text(server.transferLeadership(new TransferLeadershipRequest(
-                        ClientId.randomId(), server.getId(), GROUP, 1, RaftPeerId.valueOf(words[1]), 2000)));
+                return transfer(RaftPeerId.valueOf(words[1]));
             default:
                 return submit(line, RaftClientRequest.writeRequestType());
         }
+    }
+
+    static String setMembers(List<RaftPeer> members) throws IOException {
+        try {
+            return text(server.setConfiguration(new SetConfigurationRequest(
+                    ClientId.randomId(), server.getId(), GROUP, 1, members)));
+        } catch (IllegalStateException e) {
+            // A leader that was elected during a removal cannot add that node again. The next one can.
+            e.printStackTrace();
+            transfer(null);
+            throw e;
+        }
+    }
+
+    /** Without a successor, the leader only steps down. */
+    static String transfer(RaftPeerId successor) throws IOException {
+        return text(server.transferLeadership(new TransferLeadershipRequest(
+                ClientId.randomId(), server.getId(), GROUP, 1, successor, 2000)));
     }
 
     static String submit(String line, RaftClientRequest.Type type) throws IOException {
