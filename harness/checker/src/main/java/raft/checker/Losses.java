@@ -23,9 +23,14 @@ final class Losses {
     static String ofQueue(List<HistoryEvent> events, Part part, int[] culprits) {
         Set<Value> taken = new HashSet<>();
         for (int i = 0; i < part.operationCount(); i++) {
-            if (!part.crashed(i) && events.get(part.invocations()[i]).f().equals("dequeue")) {
-                taken.add(events.get(part.completions()[i]).value());
+            if (!events.get(part.invocations()[i]).f().equals("dequeue")) {
+                continue;
             }
+            if (part.crashed(i)) {
+                // It may have taken the element.
+                return "Missed element";
+            }
+            taken.add(events.get(part.completions()[i]).value());
         }
         boolean allTaken =
                 Arrays.stream(culprits)

@@ -39,8 +39,9 @@ import java.util.Map;
  * <ol>
  *   <li>Assume that the crashed dequeues took nothing. If there is no violation, the history is
  *       valid.
- *   <li>Ignore all elements that no dequeue is known to have taken. If there is still a violation,
- *       the history is not linearizable.
+ *   <li>Assume that all elements that no dequeue is known to have taken left when the first crashed
+ *       dequeue began. None can have left earlier. So if there is still a violation, the history is
+ *       not linearizable.
  *   <li>Otherwise assign the crashed dequeues to elements. If B seems to have overtaken A, then a
  *       crashed dequeue must have taken A, and must have begun before the dequeue of B ended. That
  *       moment is the deadline of A. Crashed dequeues never end, so only their beginnings matter.
@@ -51,6 +52,7 @@ import java.util.Map;
  */
 final class Queues {
     private static final int NONE = -1;
+    private static final int NEVER = Integer.MAX_VALUE;
 
     private final Part part;
     private final boolean ordered;
@@ -121,15 +123,15 @@ final class Queues {
             }
             takenBy[from] = i;
         }
-        Outcome strict = contradiction(true);
+        Outcome strict = contradiction(NEVER);
         if (strict == null) {
             return new Fits(null);
         }
         if (crashedDequeues.length() == 0) {
             return strict;
         }
-        Outcome relaxed = contradiction(false);
-        return relaxed == null && assignCrashed() && contradiction(true) == null
+        Outcome relaxed = contradiction(calls[crashedDequeues.at(0)]);
+        return relaxed == null && assignCrashed() && contradiction(NEVER) == null
                 ? new Fits(null)
                 : relaxed;
     }
@@ -141,7 +143,7 @@ final class Queues {
         int[] firstGone = firstGone();
         List<Left> left = new ArrayList<>();
         for (int a = 0; a < part.operationCount(); a++) {
-            if (there(a, true) && takenBy[a] == NONE) {
+            if (there(a) && takenBy[a] == NONE) {
                 int b = ordered ? firstGone[returns[a]] : NONE;
                 left.add(new Left(a, b == NONE ? Integer.MAX_VALUE : returns[takenBy[b]]));
             }
@@ -173,22 +175,20 @@ final class Queues {
     /**
      * Looks for the last two violations of the class comment.
      *
-     * @param leftToo whether an element that no dequeue is known to have taken counts as present
+     * @param restGone the event at which the elements leave that no dequeue is known to have taken
      */
-    private @Nullable Outcome contradiction(boolean leftToo) {
-        Outcome outcome = ordered ? outOfOrder(leftToo) : null;
-        return outcome != null ? outcome : notEmpty(leftToo);
+    private @Nullable Outcome contradiction(int restGone) {
+        Outcome outcome = ordered ? outOfOrder(restGone) : null;
+        return outcome != null ? outcome : notEmpty(restGone);
     }
 
     /** For an enqueue, returns the event at which the dequeue of its element begins. */
-    private int gone(int operation) {
-        return takenBy[operation] == NONE ? Integer.MAX_VALUE : calls[takenBy[operation]];
+    private int gone(int operation, int restGone) {
+        return takenBy[operation] == NONE ? restGone : calls[takenBy[operation]];
     }
 
-    private boolean there(int operation, boolean leftToo) {
-        return enqueue[operation]
-                && returns[operation] != Integer.MAX_VALUE
-                && (leftToo || takenBy[operation] != NONE);
+    private boolean there(int operation) {
+        return enqueue[operation] && returns[operation] != Integer.MAX_VALUE;
     }
 
     /**
@@ -212,13 +212,13 @@ final class Queues {
         return firstGone;
     }
 
-    private @Nullable Outcome outOfOrder(boolean leftToo) {
+    private @Nullable Outcome outOfOrder(int restGone) {
         int[] firstGone = firstGone();
         for (int a = 0; a < part.operationCount(); a++) {
             gauge.check();
-            if (there(a, leftToo)) {
+            if (there(a)) {
                 int b = firstGone[returns[a]];
-                if (b != NONE && returns[takenBy[b]] < gone(a)) {
+                if (b != NONE && returns[takenBy[b]] < gone(a, restGone)) {
                     return Stages.impossible(
                             part, Contradiction.OVERTOOK, a, b, takenBy[b], takenBy[a]);
                 }
@@ -227,15 +227,15 @@ final class Queues {
         return null;
     }
 
-    private @Nullable Outcome notEmpty(boolean leftToo) {
+    private @Nullable Outcome notEmpty(int restGone) {
         int places = part.events().length;
         // Gap i is the time between events i and i + 1. change[i] is the number of elements
         // present in gap i, minus the number in the previous gap.
         int[] change = new int[places + 1];
         for (int i = 0; i < part.operationCount(); i++) {
-            if (there(i, leftToo) && returns[i] < gone(i)) {
+            if (there(i) && returns[i] < gone(i, restGone)) {
                 change[returns[i]]++;
-                change[Math.min(places, gone(i))]--;
+                change[Math.min(places, gone(i, restGone))]--;
             }
         }
         int[] emptyGaps = new int[places + 1];
@@ -247,7 +247,7 @@ final class Queues {
         for (int i = 0; i < part.operationCount(); i++) {
             gauge.check();
             if (empty[i] && emptyGaps[returns[i]] == emptyGaps[calls[i]]) {
-                return Stages.impossible(part, Contradiction.WAS_NOT_EMPTY, chain(i, leftToo));
+                return Stages.impossible(part, Contradiction.WAS_NOT_EMPTY, chain(i, restGone));
             }
         }
         return null;
@@ -257,24 +257,24 @@ final class Queues {
      * Returns the dequeue that found the queue empty, and the fewest enqueues whose elements prove
      * that the queue was never empty while that dequeue ran.
      */
-    private int[] chain(int dequeue, boolean leftToo) {
+    private int[] chain(int dequeue, int restGone) {
         var chain = new IntList(4);
         chain.add(dequeue);
         int covered = calls[dequeue];
         while (covered < returns[dequeue]) {
             int best = NONE;
             for (int i = 0; i < part.operationCount(); i++) {
-                if (there(i, leftToo)
+                if (there(i)
                         && returns[i] <= covered
-                        && (best == NONE || gone(i) > gone(best))) {
+                        && (best == NONE || gone(i, restGone) > gone(best, restGone))) {
                     best = i;
                 }
             }
-            if (best == NONE || gone(best) <= covered) {
+            if (best == NONE || gone(best, restGone) <= covered) {
                 throw new IllegalStateException("no element is present after event " + covered);
             }
             chain.add(best);
-            covered = gone(best);
+            covered = gone(best, restGone);
         }
         return chain.toArray();
     }

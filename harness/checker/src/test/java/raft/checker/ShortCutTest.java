@@ -8,11 +8,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import raft.checker.history.HistoryEvent;
+import raft.checker.history.HistoryEvent.Type;
+import raft.checker.history.Value;
 import raft.checker.model.Model;
 import raft.checker.model.Models;
 import raft.checker.model.Samples;
 import raft.checker.samples.HistoryGenerator;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -83,6 +86,39 @@ class ShortCutTest {
             assertThat(order).isNotNull();
             assertThat(RegisterCheck.replays(register, order)).as("seed %d", seed).isTrue();
         }
+    }
+
+    /** An enqueue of 1, then of 2, a dequeue, and one that crashes before or after that one. */
+    @ParameterizedTest
+    @CsvSource({"2, false, Wrong order", "2, true, ''", "0, false, Missed element"})
+    void crashedDequeueExcusesOnlyAnswersThatEndAfterItsStart(
+            long answer, boolean crashesFirst, String mistake) {
+        List<HistoryEvent> events = new ArrayList<>();
+        for (long element = 1; element <= 2; element++) {
+            add(events, 0, Type.INVOKE, "enqueue", Value.of(element));
+            add(events, 0, Type.OK, "enqueue", Value.of(element));
+        }
+        add(events, 0, Type.INVOKE, "dequeue", Value.NIL);
+        if (crashesFirst) {
+            add(events, 1, Type.INVOKE, "dequeue", Value.NIL);
+        }
+        add(events, 0, Type.OK, "dequeue", answer == 0 ? Value.NIL : Value.of(answer));
+        add(events, 2, Type.INVOKE, "dequeue", Value.NIL);
+
+        assertThat(judge(events, Models.FIFO_QUEUE))
+                .isInstanceOf(crashesFirst ? Outcome.Fits.class : Outcome.Impossible.class);
+        if (Checker.check(events, Models.FIFO_QUEUE, Budget.DEFAULT, Check.Options.DEFAULT)
+                instanceof Verdict.Violation violation) {
+            assertThat(violation.explanation().summary()).startsWith(mistake + ":");
+        }
+    }
+
+    private static void add(
+            List<HistoryEvent> events, long process, Type type, String f, Value value) {
+        long index = events.size();
+        events.add(
+                new HistoryEvent(
+                        index, index, process, type, f, Value.NIL, value, null, null, 0, 0));
     }
 
     private static @Nullable Outcome judge(List<HistoryEvent> events, Model model) {
