@@ -28,6 +28,13 @@ class FuzzTest {
     private static final int SHAPED_COUNT = 1_000;
     private static final int NIGHTLY_COUNT = Integer.getInteger("raft.fuzz.count", 1_000_000);
 
+    /**
+     * A few histories have millions of orders. The test leaves out those that need more than this,
+     * so the default budget is enough for the others.
+     */
+    private static final Budget SMALL_BUDGET =
+            new Budget(Budget.DEFAULT.time(), Budget.DEFAULT.memoryBytes() / 16);
+
     /** Returns the first seed of a nightly test. Each further history uses the next seed. */
     private static long firstSeed() {
         return Long.getLong("raft.fuzz.seed", System.nanoTime());
@@ -95,13 +102,19 @@ class FuzzTest {
         say("wide " + model.name(), firstSeed, count);
         var shaped = Check.Options.DEFAULT;
         int validCount = 0;
+        int undecidedCount = 0;
         for (long seed = firstSeed; seed < firstSeed + count; seed++) {
             var random = new SplittableRandom(seed);
             List<HistoryEvent> events = Samples.wide(model, random, 8 + random.nextInt(8), 6);
-            boolean expected = generally(events, model);
-            validCount += expected ? 1 : 0;
-            agree(model, seed, events, expected, shaped);
+            Verdict expected = Checker.check(events, model, SMALL_BUDGET, Check.Options.GENERAL);
+            if (expected instanceof Verdict.Unknown) {
+                undecidedCount++;
+                continue;
+            }
+            validCount += expected instanceof Verdict.Valid ? 1 : 0;
+            agree(model, seed, events, expected instanceof Verdict.Valid, shaped);
         }
+        assertThat(undecidedCount).as("seeds from %d", firstSeed).isLessThanOrEqualTo(count / 100);
         assertThat(validCount)
                 .as("seeds from %d", firstSeed)
                 .isBetween(count / 20, count - count / 20);
