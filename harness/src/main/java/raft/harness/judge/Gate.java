@@ -117,14 +117,17 @@ public record Gate(String name, boolean passed, String words) {
                                     reached ? "" : "; lower --rate or raise --concurrency")));
         }
         if (mustOverlap) {
+            boolean overlapped =
+                    record.overlappedShare() >= OVERLAP_SHARE_MIN
+                            || record.overlappedCount() >= OVERLAP_COUNT_ENOUGH;
             gates.add(
                     new Gate(
                             "concurrent",
-                            record.overlappedShare() >= OVERLAP_SHARE_MIN
-                                    || record.overlappedCount() >= OVERLAP_COUNT_ENOUGH,
+                            overlapped,
                             String.format(
-                                    "%.0f %% of operations overlapped another",
-                                    record.overlappedShare() * 100)));
+                                    "%.0f %% of operations overlapped another%s",
+                                    record.overlappedShare() * 100,
+                                    overlapped ? "" : "; raise --rate or --time-limit")));
         }
         for (FaultChoice.Request request : choice.requests()) {
             gates.add(faultsProven(record, request));
