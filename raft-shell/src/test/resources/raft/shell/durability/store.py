@@ -6,6 +6,7 @@ import os
 import socketserver
 import sys
 import threading
+import time
 
 protocol, keeps = sys.argv[1], sys.argv[2] == "keeps"
 data, lock, journal = {}, threading.Lock(), None
@@ -38,6 +39,8 @@ def transaction(steps):
 def execute(request):
     """Answers a request of Maelstrom's protocol."""
     kind, key = request["type"], str(request.get("key"))
+    if protocol not in ("steps", "real-time"):
+        time.sleep(0.005)  # Otherwise too few operations of a short test overlap.
     with lock:
         if kind == "txn":
             return {"type": "txn_ok", "txn": transaction(request["txn"])}
