@@ -29,8 +29,8 @@ class FuzzTest {
     private static final int NIGHTLY_COUNT = Integer.getInteger("raft.fuzz.count", 1_000_000);
 
     /**
-     * A few histories have millions of orders. The test leaves out those that need more than this,
-     * so the default budget is enough for the others.
+     * A few histories have millions of orders. The nightly test leaves out those that need more
+     * than this, so the default budget is enough for the others.
      */
     private static final Budget SMALL_BUDGET =
             new Budget(Budget.DEFAULT.time(), Budget.DEFAULT.memoryBytes() / 16);
@@ -88,17 +88,18 @@ class FuzzTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
     void shortCutsAgreeWithTheGeneralSearchOnWideHistories(Model model) {
-        compareWideByShape(model, 1, SHAPED_COUNT);
+        compareWideByShape(model, 1, SHAPED_COUNT, Budget.DEFAULT);
     }
 
     @Tag("nightly")
     @ParameterizedTest(name = "{0}")
     @MethodSource("models")
     void shortCutsAgreeWithTheGeneralSearchOnManyWideHistories(Model model) {
-        compareWideByShape(model, firstSeed(), NIGHTLY_COUNT / 10);
+        compareWideByShape(model, firstSeed(), NIGHTLY_COUNT / 10, SMALL_BUDGET);
     }
 
-    private static void compareWideByShape(Model model, long firstSeed, int count) {
+    private static void compareWideByShape(
+            Model model, long firstSeed, int count, Budget reference) {
         say("wide " + model.name(), firstSeed, count);
         var shaped = Check.Options.DEFAULT;
         int validCount = 0;
@@ -106,7 +107,7 @@ class FuzzTest {
         for (long seed = firstSeed; seed < firstSeed + count; seed++) {
             var random = new SplittableRandom(seed);
             List<HistoryEvent> events = Samples.wide(model, random, 8 + random.nextInt(8), 6);
-            Verdict expected = Checker.check(events, model, SMALL_BUDGET, Check.Options.GENERAL);
+            Verdict expected = Checker.check(events, model, reference, Check.Options.GENERAL);
             if (expected instanceof Verdict.Unknown) {
                 undecidedCount++;
                 continue;
@@ -114,7 +115,9 @@ class FuzzTest {
             validCount += expected instanceof Verdict.Valid ? 1 : 0;
             agree(model, seed, events, expected instanceof Verdict.Valid, shaped);
         }
-        assertThat(undecidedCount).as("seeds from %d", firstSeed).isLessThanOrEqualTo(count / 100);
+        assertThat(undecidedCount)
+                .as("seeds from %d", firstSeed)
+                .isLessThanOrEqualTo(count / 2_000);
         assertThat(validCount)
                 .as("seeds from %d", firstSeed)
                 .isBetween(count / 20, count - count / 20);

@@ -85,7 +85,6 @@ final class Injector implements AutoCloseable {
     private final Set<Danger> dangers = ConcurrentHashMap.newKeySet();
 
     private final UnaryOperator<String> lastWords;
-
     private final List<String> crashes = new CopyOnWriteArrayList<>();
 
     /** Faults that switch on and off repeatedly, by fault ID. */
