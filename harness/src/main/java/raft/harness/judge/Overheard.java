@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -38,13 +39,50 @@ public record Overheard(
      * @param unchecked what it did not check, each with the reason and perhaps a remedy
      * @param checkedShare the share of the time in which all rules were on, from the first fault,
      *     or else from the first message
+     * @param rules the facts from which {@code checked} and {@code unchecked} follow
+     * @param notes how the program differs from the paper
+     * @param unusedNames the lines of raft.names that matched no message, each with its number
      */
     public record Reading(
             List<String> encodings,
             long count,
             List<String> checked,
             List<String> unchecked,
-            double checkedShare) {
+            double checkedShare,
+            List<RuleCoverage> rules,
+            List<Suspicion> warnings,
+            List<String> notes,
+            List<String> unusedNames) {
+        /** The files of earlier releases lack the last four fields. */
+        public Reading {
+            rules = Objects.requireNonNullElse(rules, List.of());
+            warnings = Objects.requireNonNullElse(warnings, List.of());
+            notes = Objects.requireNonNullElse(notes, List.of());
+            unusedNames = Objects.requireNonNullElse(unusedNames, List.of());
+        }
+
+        /** Derives the claims from the counts. */
+        public static Reading of(
+                List<String> encodings,
+                long count,
+                double checkedShare,
+                List<RuleCoverage> rules,
+                List<Suspicion> warnings,
+                List<String> notes,
+                List<String> unusedNames) {
+            CoverageClaims claims = new CoverageClaims(rules);
+            return new Reading(
+                    encodings,
+                    count,
+                    claims.checked(),
+                    claims.unchecked(),
+                    checkedShare,
+                    rules,
+                    warnings,
+                    notes,
+                    unusedNames);
+        }
+
         /** Returns one line for the user. */
         public String words() {
             List<String> parts = new ArrayList<>();
@@ -54,6 +92,10 @@ public record Overheard(
             }
             if (!checked.isEmpty()) {
                 parts.add("checked " + String.join(", ", checked));
+            }
+            List<String> idle = new CoverageClaims(rules).withoutCases();
+            if (!idle.isEmpty()) {
+                parts.add("no case arose for " + String.join(", ", idle));
             }
             unchecked.forEach(reason -> parts.add("did not check " + reason));
             return "Messages between nodes: " + String.join("; ", parts);

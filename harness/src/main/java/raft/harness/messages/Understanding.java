@@ -105,7 +105,11 @@ public final class Understanding {
                         : unchecked(),
                 reading.isOn(Aspect.CANDIDATES)
                         ? (double) checkedMillis / Math.max(1, lastMillis - firstMillis)
-                        : 0);
+                        : 0,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of());
     }
 
     /** Returns, for each group of rules that is off, why, and how to turn it on. */
