@@ -248,6 +248,25 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
         return broken.equals(Judgment.VALID) ? rules.broken() : List.of(broken);
     }
 
+    /** See {@link Observer#verdict}. */
+    final void judgeMessages(boolean isFinal) {
+        if (broken.equals(Judgment.VALID)) {
+            broken = observer.verdict(isFinal);
+        }
+    }
+
+    @Override
+    public void conclude() {
+        if (rules.broken().isEmpty()) {
+            judgeMessages(true);
+        }
+    }
+
+    @Override
+    public boolean mayHaveOtherVoters() {
+        return observer.mayHaveOtherVoters();
+    }
+
     /** Records an error of a program. The run then ends early. */
     final void broken(String node, String problem) {
         broken(Judgment.violation(Rules.PROGRAM, node + " " + problem).by(node));

@@ -9,7 +9,6 @@ import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Link;
 import raft.harness.judge.Hard;
-import raft.harness.judge.Judgment;
 import raft.harness.links.LinkFaults;
 import raft.harness.messages.MessageLog;
 import raft.harness.messages.Observer;
@@ -93,6 +92,7 @@ final class ProgramNetwork {
                     from.name(), "sent a message to " + message.to() + ", which does not exist");
         }
         observer.sent(from, to, message, ledBefore);
+        cluster.judgeMessages(false);
     }
 
     /** Hands a message to its node, unless the node is down. */
@@ -123,10 +123,7 @@ final class ProgramNetwork {
 
     private void travel(ProgramNode from, ProgramNode to, Message message) {
         long now = cluster.nowNanos();
-        Judgment judgment = observer.check(from, to, message, cluster.utcMillis());
-        if (judgment.isViolation()) {
-            cluster.broken(judgment);
-        }
+        observer.check(from, to, message, cluster.utcMillis());
         if (from == to) {
             messages.sent(now, message.line(), now);
             cluster.later(0, delivery(to, message));
@@ -198,7 +195,7 @@ final class ProgramNetwork {
     }
 
     private void record(Message message, long... arrivals) {
-        messages.sent(cluster.nowNanos(), message.line(), observer.gist(message), arrivals);
+        messages.sent(cluster.nowNanos(), message.line(), observer.gists(message), arrivals);
     }
 
     private Event.Delivery delivery(ProgramNode to, Message message) {

@@ -119,6 +119,11 @@ public interface Cluster extends AutoCloseable {
         return false;
     }
 
+    /** Returns whether a majority of the nodes may be no majority of the voters. */
+    default boolean mayHaveOtherVoters() {
+        return false;
+    }
+
     /**
      * Asks for a {@link Completion.Heard} at each of these cues, and at each new leader. No other
      * message travels until {@link #poll} finds no completion. A later call replaces the cues.

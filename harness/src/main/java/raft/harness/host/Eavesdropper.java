@@ -86,4 +86,9 @@ public interface Eavesdropper extends AutoCloseable {
 
     @Override
     default void close() {}
+
+    /** See {@link raft.harness.cluster.Cluster#mayHaveOtherVoters}. */
+    default boolean mayHaveOtherVoters() {
+        return false;
+    }
 }

@@ -413,6 +413,11 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
+    public boolean mayHaveOtherVoters() {
+        return eavesdropper.mayHaveOtherVoters();
+    }
+
+    @Override
     public @Nullable Overheard overheard() {
         return eavesdropper.overheard();
     }

@@ -13,6 +13,9 @@ public interface SelfChecking {
      */
     List<Judgment> brokenRules();
 
+    /** Decides the findings that have waited for more evidence. Call it when the run is over. */
+    default void conclude() {}
+
     /** Lets the cluster run on after the workload, to check that it recovers. */
     default void demandLiveness() throws InterruptedException {}
 

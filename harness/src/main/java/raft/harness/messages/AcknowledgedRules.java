@@ -17,15 +17,15 @@ final class AcknowledgedRules {
     private static final class Held {
         final Reign reign;
         final long index;
-        final Said request;
-        final Said answer;
+        final Rpc request;
+        final Rpc answer;
 
         /** A shorter append of the same term that the node accepted later. */
-        @Nullable Said shorter;
+        @Nullable Rpc shorter;
 
         int rejectionCount;
 
-        Held(Reign reign, long index, Said request, Said answer) {
+        Held(Reign reign, long index, Rpc request, Rpc answer) {
             this.reign = reign;
             this.index = index;
             this.request = request;
@@ -44,10 +44,10 @@ final class AcknowledgedRules {
     private final TreeSet<Long> reachedBy = new TreeSet<>();
 
     /** The highest index up to which the node may have replaced its log by a snapshot. */
-    private long compactable = Said.NONE;
+    private long compactable = Rpc.NONE;
 
     /** The term of the newest snapshot that has reached the node. */
-    private long snapshotTerm = Said.NONE;
+    private long snapshotTerm = Rpc.NONE;
 
     AcknowledgedRules(
             ObservedNode node,
@@ -63,7 +63,7 @@ final class AcknowledgedRules {
     }
 
     /** Notes the arrival of a leader's message. */
-    void reached(Said message, long term) {
+    void reached(Rpc message, long term) {
         if (held != null && term > held.reign.term && reachedBy.size() > Reigns.TERMS_MAX) {
             held = null;
         }
@@ -85,8 +85,14 @@ final class AcknowledgedRules {
         return compactable;
     }
 
-    void accepts(Reign reign, Said request, long index, Said answer) {
+    void accepts(Reign reign, Rpc request, long index, Rpc answer) {
         Held before = held;
+        if (before != null
+                && request.term == before.reign.term
+                && request.prevIndex == kept(before, answer, request.term)) {
+            reading.judged(
+                    Rules.ACKNOWLEDGED_ARE_KEPT); // A node that had lost the entry would refuse.
+        }
         if (before != null
                 && memories.bind(before.answer, answer)
                 && (reign.term < before.reign.term
@@ -102,14 +108,14 @@ final class AcknowledgedRules {
 
     /**
      * Returns the index up to which the node must have its acknowledged entries when it writes a
-     * message in a term, or {@link Said#NONE}.
+     * message in a term, or {@link Rpc#NONE}.
      */
-    private long kept(Held known, Said message, long term) {
+    private long kept(Held known, Rpc message, long term) {
         if (term < known.reign.term
                 || snapshotTerm >= known.reign.term
                 || reigns.of(known.reign.term).size() != 1
                 || !memories.bind(known.answer, message)) {
-            return Said.NONE;
+            return Rpc.NONE;
         }
         long index = known.index;
         for (long later : reachedBy.subSet(known.reign.term, false, term, true)) {
@@ -119,18 +125,21 @@ final class AcknowledgedRules {
                             index,
                             leaders.size() == 1
                                     ? known.reign.sharedWith(leaders.getFirst())
-                                    : Said.NONE);
+                                    : Rpc.NONE);
         }
         return index;
     }
 
     /** Checks the node's own request for votes. */
-    void stands(Said request) {
+    void stands(Rpc request) {
         Held known = held;
         // Only the leader of that term can have reached it since.
-        long index = known == null ? Said.NONE : kept(known, request, request.term - 1);
-        if (known == null || index == Said.NONE || request.lastIndex == Said.NONE) {
+        long index = known == null ? Rpc.NONE : kept(known, request, request.term - 1);
+        if (known == null || index == Rpc.NONE || request.lastIndex == Rpc.NONE) {
             return;
+        }
+        if (reading.isOn(Aspect.CANDIDATES)) {
+            reading.judged(Rules.ACKNOWLEDGED_ARE_KEPT);
         }
         long entryTerm = known.reign.leastTermAt(index);
         if (calibration.mostLastIndex(request) < index) {
@@ -140,7 +149,7 @@ final class AcknowledgedRules {
                     "now its log ends at index " + request.lastIndex,
                     List.of(request),
                     Aspect.CANDIDATES);
-        } else if (request.lastTerm != Said.NONE && request.lastTerm < entryTerm) {
+        } else if (request.lastTerm != Rpc.NONE && request.lastTerm < entryTerm) {
             String now =
                     "now its last entry has term %d, and the acknowledged one had term %d"
                             .formatted(request.lastTerm, entryTerm);
@@ -149,15 +158,18 @@ final class AcknowledgedRules {
     }
 
     /** Checks a vote that the node grants. */
-    void grants(Said request, Said vote) {
+    void grants(Rpc request, Rpc vote) {
         Held known = held;
-        if (known == null || known.reign.term >= request.term || request.lastTerm == Said.NONE) {
+        if (known == null || known.reign.term >= request.term || request.lastTerm == Rpc.NONE) {
             return;
         }
         long index = kept(known, vote, request.term);
-        long entryTerm = index == Said.NONE ? 0 : known.reign.leastTermAt(index);
+        long entryTerm = index == Rpc.NONE ? 0 : known.reign.leastTermAt(index);
         boolean isShorter =
-                request.lastIndex != Said.NONE && calibration.mostLastIndex(request) < index;
+                request.lastIndex != Rpc.NONE && calibration.mostLastIndex(request) < index;
+        if (entryTerm > 0) {
+            reading.judged(Rules.UP_TO_DATE);
+        }
         if (entryTerm > 0
                 && (request.lastTerm < entryTerm || (request.lastTerm == entryTerm && isShorter))) {
             reading.found(
@@ -187,12 +199,12 @@ final class AcknowledgedRules {
      * @param meansMismatch whether the program may reject for no other reason. Otherwise it may
      *     just be busy, so the loss needs a visible cause and a second rejection
      */
-    void rejects(Said request, Said answer, boolean meansMismatch) {
+    void rejects(Rpc request, Rpc answer, boolean meansMismatch) {
         Held known = held;
         if (known == null
                 || request.term != known.reign.term
                 || answer.term != request.term
-                || request.prevIndex == Said.NONE
+                || request.prevIndex == Rpc.NONE
                 || request.prevIndex > kept(known, answer, request.term)
                 // A follower may reject a request that begins inside its snapshot.
                 || request.prevIndex < compactable + (meansMismatch ? 0 : 1)
@@ -201,7 +213,7 @@ final class AcknowledgedRules {
             return;
         }
         long has = known.reign.termAt(request.prevIndex);
-        if (has > 0 && request.prevTerm != Said.NONE && has != request.prevTerm) {
+        if (has > 0 && request.prevTerm != Rpc.NONE && has != request.prevTerm) {
             if (meansMismatch) {
                 reading.found(
                         Rules.LOG_MATCHING,
@@ -225,10 +237,10 @@ final class AcknowledgedRules {
         }
     }
 
-    private void lost(Held known, long index, String now, List<Said> shown, Aspect needed) {
-        List<Said> proof = new ArrayList<>(List.of(known.request, known.answer));
+    private void lost(Held known, long index, String now, List<Rpc> shown, Aspect needed) {
+        List<Rpc> proof = new ArrayList<>(List.of(known.request, known.answer));
         proof.addAll(shown);
-        Said shorter = known.shorter;
+        Rpc shorter = known.shorter;
         String cause = "";
         if (shorter != null) {
             proof.add(shorter);

@@ -1,5 +1,7 @@
 package raft.harness.messages;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -23,22 +25,44 @@ final class Addresses {
         this.reading = reading;
     }
 
-    /** Learns from a message, and returns whether it is meant for a node that does not get it. */
-    boolean isForAnother(Said said) {
+    void learn(Rpc rpc) {
         // An answer may repeat the sender of its request.
-        boolean isRequest = said.kind == Kind.APPEND || said.kind == Kind.VOTE_REQUEST;
-        if (!said.senderId.isEmpty() && isRequest && nodes.size() < IDS_MAX) {
-            ObservedNode before = nodes.putIfAbsent(said.senderId, said.from);
-            String own = ids.putIfAbsent(said.from, said.senderId);
-            if (before != null && !before.equals(said.from)) {
-                shared.add(said.senderId);
-                if (reading.isCalm() && own != null && !own.equals(said.senderId)) {
+        boolean isRequest = rpc.kind == Kind.APPEND || rpc.kind == Kind.VOTE_REQUEST;
+        if (!rpc.senderId.isEmpty() && isRequest && nodes.size() < IDS_MAX) {
+            ObservedNode before = nodes.putIfAbsent(rpc.senderId, rpc.from);
+            String own = ids.putIfAbsent(rpc.from, rpc.senderId);
+            if (before != null && !before.equals(rpc.from)) {
+                // An append with the ID of another node may be passed on.
+                if (rpc.kind == Kind.VOTE_REQUEST
+                        || !ids.getOrDefault(before, "").equals(rpc.senderId)) {
+                    shared.add(rpc.senderId);
+                }
+                if (reading.isCalm() && own != null && !own.equals(rpc.senderId)) {
                     reading.doubt(
-                            Aspect.LEADERS, said.from + " passes on the messages of " + before);
+                            Aspect.LEADERS, rpc.from + " passes on the messages of " + before);
                 }
             }
         }
-        ObservedNode meant = shared.contains(said.receiverId) ? null : nodes.get(said.receiverId);
-        return meant != null && !meant.equals(said.to);
+    }
+
+    private @Nullable ObservedNode named(String id) {
+        return shared.contains(id) ? null : nodes.get(id);
+    }
+
+    /** Says which node an ID in a message stands for. */
+    String relation(Rpc rpc, String id) {
+        ObservedNode meant = named(id);
+        if (id.equals(rpc.from.name) || rpc.from.equals(meant)) {
+            return "(its sender)";
+        }
+        return id.equals(rpc.to.name) || rpc.to.equals(meant)
+                ? "(its receiver)"
+                : meant == null ? Trait.ANY : "(a third node)";
+    }
+
+    /** Returns whether a message is meant for a node that does not get it. */
+    boolean isForAnother(Rpc rpc) {
+        ObservedNode meant = named(rpc.receiverId);
+        return meant != null && !meant.equals(rpc.to);
     }
 }

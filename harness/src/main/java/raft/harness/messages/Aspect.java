@@ -12,10 +12,14 @@ enum Aspect {
     /** The logs of leaders, and what followers acknowledge. */
     LOGS("logs", "prevLogIndex", "prevLogTerm", "entries", "success", "matchIndex"),
     /** The end of a candidate's log. */
-    CANDIDATES("candidates' logs", "lastLogIndex", "lastLogTerm", "entryTerm"),
+    CANDIDATES("candidates' logs", "lastLogIndex", "lastLogTerm"),
     COMMITS("commits", "leaderCommit"),
     /** That a commit index is not a count of entries, which would be one higher. */
     EXACT_COMMITS(""),
+    /** That the term of each entry is known, and that of the entry before an append. */
+    ENTRY_TERMS("", "entryTerm", "prevLogTerm"),
+    /** That most appends bring no snapshot, which may replace the whole log. */
+    RARE_SNAPSHOTS(""),
     /** That the lab has seen every message. */
     COMPLETE(""),
     /** That the voters are still the same. */
@@ -23,10 +27,13 @@ enum Aspect {
     /** That no fault has made a node forget, after which Raft promises nothing. */
     MEMORY("");
 
-    /** For the user; "" if it holds until something speaks against it. */
+    /** The user's word for its group of rules, or "". */
     final String words;
 
-    /** What the file of names must tell, if the lab does not find it. */
+    /**
+     * What the file of names must tell, if the lab does not find it. Without such names, an aspect
+     * holds until something speaks against it.
+     */
     @SuppressWarnings("ImmutableEnumChecker")
     final List<String> names;
 
@@ -46,6 +53,6 @@ enum Aspect {
     }
 
     boolean needsConfirmation() {
-        return !words.isEmpty();
+        return !names.isEmpty();
     }
 }

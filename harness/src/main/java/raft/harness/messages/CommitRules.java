@@ -18,12 +18,20 @@ final class CommitRules {
      * The highest index that some leader had the right to commit. A later leader may know it
      * although no message told it, for example from an earlier term of its own.
      */
-    private long rightful = Said.NONE;
+    private long rightful = Rpc.NONE;
 
     /** The leader that has sent the highest commit index. */
     private @Nullable Reign furthest;
 
-    CommitRules(Reading reading, Reigns reigns, Calibration calibration) {
+    /** See {@link Assumption.CommitQuorum}. */
+    private final int quorumMax;
+
+    CommitRules(Reading reading, Reigns reigns, Calibration calibration, Dialect dialect) {
+        this.quorumMax =
+                dialect.all(Assumption.CommitQuorum.class).stream()
+                        .mapToInt(Assumption.CommitQuorum::size)
+                        .min()
+                        .orElse(Integer.MAX_VALUE);
         this.reading = reading;
         this.reigns = reigns;
         this.calibration = calibration;
@@ -40,14 +48,27 @@ final class CommitRules {
 
     /** Returns the highest index that any node may count as committed. */
     long highest() {
-        Said committing = furthest == null ? null : furthest.committing;
-        return Math.max(rightful, committing == null ? Said.NONE : committing.commit);
+        Rpc committing = furthest == null ? null : furthest.committing;
+        return Math.max(rightful, committing == null ? Rpc.NONE : committing.commit);
     }
 
     /** Notes that a follower may have acknowledged the entries up to an index. */
     void acknowledged(Reign reign, ObservedNode follower, long index) {
+        if (!reigns.mayVote(follower)) {
+            return;
+        }
         reign.acknowledged.merge(follower, index, Math::max);
-        long onMajority = heldBy(reign, quorum(reigns.voters.size()));
+        long onMajority = Rpc.NONE;
+        for (long held : reign.acknowledged.values()) {
+            if (held > onMajority && hasQuorum(reign, held)) {
+                onMajority = held;
+            }
+        }
+        if (onMajority > rightful
+                && reign.isInherited(onMajority)
+                && reading.isOn(Aspect.COMMITS)) {
+            reading.judged(Rules.COMMIT_RULE);
+        }
         // An entry that every node has is safe, whatever its term.
         rightful =
                 Math.max(
@@ -55,6 +76,23 @@ final class CommitRules {
                         reign.isInherited(onMajority)
                                 ? heldBy(reign, reigns.voters.size())
                                 : onMajority);
+    }
+
+    /**
+     * A node that was never asked for a vote may be a voter, but then the majority is larger too.
+     */
+    private boolean hasQuorum(Reign reign, long index) {
+        int holderCount = 1;
+        int voterCount = reigns.voters.size();
+        for (var follower : reign.acknowledged.entrySet()) {
+            if (follower.getValue() >= index) {
+                holderCount++;
+                voterCount += reigns.voters.contains(follower.getKey()) ? 0 : 1;
+            }
+        }
+        boolean knowsVoters = reigns.voters.containsAll(reign.acknowledged.keySet());
+        return holderCount
+                >= Math.min(knowsVoters ? quorum(voterCount) : voterCount / 2 + 1, quorumMax);
     }
 
     /** Returns the highest index that so many nodes have, including the leader. */
@@ -65,16 +103,16 @@ final class CommitRules {
                         .sorted(Comparator.reverseOrder())
                         .skip(count - 2L)
                         .findFirst()
-                        .orElse(Said.NONE);
+                        .orElse(Rpc.NONE);
     }
 
     /**
      * @param continuesLog whether the append begins at the highest index that its leader has sent
      */
-    void appends(Reign reign, Said append, boolean continuesLog) {
+    void appends(Reign reign, Rpc append, boolean continuesLog) {
         keepsCommitted(reign, append);
-        Said before = reign.committing;
-        if (append.commit == Said.NONE) {
+        Rpc before = reign.committing;
+        if (append.commit == Rpc.NONE) {
             return;
         }
         if (continuesLog) {
@@ -84,7 +122,7 @@ final class CommitRules {
             return;
         }
         reign.committing = append;
-        Said best = furthest == null ? null : furthest.committing;
+        Rpc best = furthest == null ? null : furthest.committing;
         if (best == null || append.commit > best.commit) {
             furthest = reign;
         }
@@ -92,14 +130,17 @@ final class CommitRules {
         if (!reading.isOn(Aspect.COMMITS) || reigns.majority() == 1) {
             // The nodes may have begun with a log, or with fewer members.
             rightful = Math.max(rightful, index);
-        } else if (index > rightful) {
+            return;
+        }
+        reading.judged(Rules.COMMITTED_ON_MAJORITY);
+        if (index > rightful) {
             tooEarly(reign, append, index);
         }
     }
 
-    private void tooEarly(Reign reign, Said append, long index) {
+    private void tooEarly(Reign reign, Rpc append, long index) {
         long count = 1 + reign.acknowledged.values().stream().filter(has -> has >= index).count();
-        boolean counted = count >= quorum(reigns.voters.size());
+        boolean counted = hasQuorum(reign, index);
         long entryTerm = reign.termAt(index);
         String words =
                 counted
@@ -120,22 +161,27 @@ final class CommitRules {
     }
 
     /** Compares the entries of an append with those that a leader of an earlier term committed. */
-    private void keepsCommitted(Reign reign, Said append) {
+    private void keepsCommitted(Reign reign, Rpc append) {
         Reign earlier = furthest;
-        Said committing = earlier == null ? null : earlier.committing;
+        Rpc committing = earlier == null ? null : earlier.committing;
         if (earlier == null
                 || committing == null
                 || earlier.term >= reign.term
-                || append.prevIndex == Said.NONE) {
+                || append.prevIndex == Rpc.NONE) {
             return;
         }
         long committed = calibration.committedIndex(committing);
         for (long index = append.prevIndex; index <= Math.min(append.end(), committed); index++) {
             long has = reign.termAt(index);
             long had = earlier.termAt(index);
+            boolean both = append.commit != Rpc.NONE && calibration.committedIndex(append) >= index;
+            if (has > 0) {
+                reading.judged(Rules.LEADER_COMPLETENESS);
+            }
+            if (has > 0 && both) {
+                reading.judged(Rules.STATE_MACHINE_SAFETY);
+            }
             if (has > 0 && (had > 0 ? has != had : has > earlier.term)) {
-                boolean both =
-                        append.commit != Said.NONE && calibration.committedIndex(append) >= index;
                 reading.found(
                         both ? Rules.STATE_MACHINE_SAFETY : Rules.LEADER_COMPLETENESS,
                         reign.leader,

@@ -2,6 +2,8 @@ package raft.harness.messages;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.messages.Fields.Field;
+
 import tools.jackson.databind.JsonNode;
 
 import java.util.HashMap;
@@ -12,8 +14,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Notices where a program may differ from the paper in a way that the rules do not allow for:
- * unknown pre-votes, several groups, and changes of membership. It then turns these rules off.
+ * Notices where a program may differ from the paper in a way that the rules do not allow for: terms
+ * that name a node, several groups, and changes of membership. It then turns these rules off.
  */
 final class Deviations {
     private static final Pattern GROUP =
@@ -21,13 +23,21 @@ final class Deviations {
     private static final Pattern MEMBERSHIP =
             Pattern.compile(
                     "(?i).*(conf(ig|change|_change)|member|voter|(add|remove)_?(peer|node|server)).*");
+
+    /** The path of a node's ID that is part of a term, such as "last_log_id.leader_id.node_id". */
+    private static final Pattern OWNER_OF_TERM =
+            Pattern.compile(
+                    "(?i).*(term|ballot|last.?(log|entry)).*(node|leader|owner|server|proposer|author)(.?id)?");
+
+    private static final int SNAPSHOTS_MIN = 20;
     private static final int SWITCHES_MAX = 6;
     private static final int WORDS_MAX = 1_000;
 
     private final Reading reading;
+    private final Glossary glossary;
 
-    /** The newest message of each link and kind. */
-    private final Map<List<Object>, Said> newest = new HashMap<>();
+    /** The two newest values of a field that may name a group, in one series of messages. */
+    private final Map<List<Object>, List<JsonNode>> recent = new HashMap<>();
 
     /** The unexplained fields of requests for votes. The name of a group must be one of them. */
     private final Set<String> fieldsOfVotes = new HashSet<>();
@@ -36,13 +46,16 @@ final class Deviations {
     private final Map<String, Boolean> words = new HashMap<>();
 
     private final Set<Long> calmEntryTypes = new HashSet<>();
-    private final Map<ObservedNode, Said> followed = new HashMap<>();
+    private final Map<ObservedNode, Rpc> followed = new HashMap<>();
     private @Nullable JsonNode calmConfiguration;
     private int switchCount;
+    private long appendCount;
+    private long snapshotCount;
     private boolean hasPreVotes;
     private boolean hasPreVoteAnswers;
 
-    Deviations(Reading reading) {
+    Deviations(Reading reading, Glossary glossary) {
+        this.glossary = glossary;
         this.reading = reading;
     }
 
@@ -50,16 +63,25 @@ final class Deviations {
         return GROUP.matcher(path).matches();
     }
 
-    void see(Said said) {
-        switch (said.kind) {
-            case VOTE_REQUEST -> asks(said);
-            case APPEND -> appends(said);
+    static boolean namesMembers(String word) {
+        return MEMBERSHIP.matcher(word).matches();
+    }
+
+    void see(Rpc rpc) {
+        switch (rpc.kind) {
+            case VOTE_REQUEST -> asks(rpc);
+            case APPEND -> appends(rpc);
+            case APPEND_ANSWER -> {
+                if (reading.isCalm() && rpc.isYes()) {
+                    seeGroups(rpc, List.of(rpc.from));
+                }
+            }
             case PRE_VOTE -> {
-                hasPreVotes = true;
-                hasPreVoteAnswers |= said.request != null || said.yes != null;
+                hasPreVotes |= !rpc.isVoid;
+                hasPreVoteAnswers |= rpc.request != null || rpc.yes != null;
             }
             case VOTE_ANSWER -> {
-                if (hasPreVotes && !hasPreVoteAnswers && said.request == null) {
+                if (hasPreVotes && !hasPreVoteAnswers && rpc.request == null) {
                     reading.doubt(Aspect.VOTES, "the answers to pre-votes look like votes");
                 }
             }
@@ -67,61 +89,61 @@ final class Deviations {
         }
     }
 
-    private @Nullable Said before(Said said) {
-        return newest.put(List.of(said.from, said.to, said.kind), said);
-    }
-
-    private void asks(Said request) {
-        Said before = before(request);
-        if (before != null
-                && !(before.type.equals(request.type) && before.label.equals(request.label))) {
-            reading.doubt(
-                    Aspect.VOTES,
-                    "votes are requested with both '%s' and '%s'; if one is a pre-vote, write 'preVote = …'"
-                            .formatted(before.label + before.type, request.label + request.type));
-        }
-        for (var field : request.unexplained.entrySet()) {
-            String path = field.getKey();
-            JsonNode value = field.getValue();
-            if (fieldsOfVotes.size() < WORDS_MAX) {
-                fieldsOfVotes.add(path);
-            }
-            // A number may change with the term, as the size of the log does.
-            boolean differs =
-                    before != null
-                            && !value.equals(before.unexplained.get(path))
-                            && (before.term == request.term || !value.isNumber());
-            if (differs || (value.isBoolean() && value.asBoolean())) {
-                unexplained(path);
-            }
-        }
-        if (before != null) {
-            before.unexplained.keySet().stream()
-                    .filter(path -> !request.unexplained.containsKey(path))
-                    .forEach(this::unexplained);
-        }
-    }
-
-    private void unexplained(String path) {
-        reading.doubt(
-                Aspect.VOTES,
-                "the field '%s' in requests for votes may mean a pre-vote; if it does not, write 'ignore = %s'"
-                        .formatted(path, path));
-    }
-
-    private void appends(Said append) {
-        Said before = before(append);
-        for (var field : append.unexplained.entrySet()) {
-            String path = field.getKey();
-            JsonNode earlier = before == null ? null : before.unexplained.get(path);
-            if (earlier != null
-                    && !earlier.equals(field.getValue())
-                    && (fieldsOfVotes.contains(path) || namesGroup(path))) {
+    private void asks(Rpc request) {
+        for (String path : request.marks.keySet()) {
+            if (fieldsOfVotes.size() < WORDS_MAX
+                    && fieldsOfVotes.add(path)
+                    && OWNER_OF_TERM.matcher(path).matches()) {
                 reading.doubt(
                         Aspect.LEADERS,
-                        "the field '%s' may tell several Raft groups apart; if it does not, write 'ignore = %s'"
+                        "the field '%s' may be a part of the term; if it is not, write 'ignore = %s'"
                                 .formatted(path, path));
             }
+        }
+        seeGroups(request, List.of());
+    }
+
+    /**
+     * A field names a group if it is called so and has two values, or if it goes back and forth. A
+     * counter or the name of a process never returns to an earlier value.
+     *
+     * @param series the messages that would all have one value in a single group; empty if there
+     *     are none
+     */
+    private void seeGroups(Rpc rpc, List<Object> series) {
+        if (recent.size() > WORDS_MAX) {
+            recent.clear();
+        }
+        for (var field : rpc.unexplained.entrySet()) {
+            String path = field.getKey();
+            boolean isNamed = glossary.meaning(new Field(path, field.getValue(), null)).isGroup();
+            if (!isNamed && (series.isEmpty() || !fieldsOfVotes.contains(path))) {
+                continue;
+            }
+            List<Object> key = isNamed ? List.of(path) : List.of(path, series, rpc.lifeWhenSeen);
+            List<JsonNode> values = recent.computeIfAbsent(key, _ -> List.of(field.getValue()));
+            if (!values.getLast().equals(field.getValue())) {
+                recent.put(key, List.of(values.getLast(), field.getValue()));
+                if (isNamed || values.contains(field.getValue())) {
+                    reading.doubt(
+                            Aspect.LEADERS,
+                            "the field '%s' may tell several Raft groups apart; if it does not, write 'ignore = %s'"
+                                    .formatted(path, path));
+                }
+            }
+        }
+    }
+
+    private void appends(Rpc append) {
+        seeGroups(append, List.of(append.from, append.to));
+        appendCount++;
+        if (append.mentionsSnapshot
+                && ++snapshotCount > SNAPSHOTS_MIN
+                && 2 * snapshotCount > appendCount) {
+            reading.stop(
+                    Aspect.RARE_SNAPSHOTS,
+                    "most appends may bring a snapshot; if they do not, write 'ignore = %s'"
+                            .formatted(append.snapshotField));
         }
         for (JsonNode entry : append.entries) {
             entry.properties().forEach(field -> seeInEntry(field.getKey(), field.getValue()));
@@ -150,15 +172,15 @@ final class Deviations {
         if (words.size() > WORDS_MAX) {
             words.clear();
         }
-        return words.computeIfAbsent(word, _ -> MEMBERSHIP.matcher(word).matches());
+        return words.computeIfAbsent(word, Deviations::namesMembers);
     }
 
     /**
      * Takes an accepted append. If a calm follower goes back and forth between two leaders or two
      * paths, either a rule is broken, or something in the appends names a group.
      */
-    void follows(Said append) {
-        Said before = followed.put(append.to, append);
+    void follows(Rpc append) {
+        Rpc before = followed.put(append.to, append);
         if (before == null || !reading.isCalm()) {
             return;
         }
@@ -177,7 +199,7 @@ final class Deviations {
      * Notes a heartbeat with nothing but a term, from a node that never stood in that term. Some
      * programs let every node send such messages.
      */
-    void beatsUnelected(Said heartbeat) {
+    void beatsUnelected(Rpc heartbeat) {
         if (reading.isCalm()) {
             reading.doubt(
                     Aspect.LEADERS,

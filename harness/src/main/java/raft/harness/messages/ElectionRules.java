@@ -17,18 +17,18 @@ import java.util.stream.Collectors;
 final class ElectionRules {
     /** One candidate in one term. */
     private static final class Candidacy {
-        final Said request;
+        final Rpc request;
 
         /** The request that has reached each node. */
-        final Map<ObservedNode, Said> asked = new HashMap<>();
+        final Map<ObservedNode, Rpc> asked = new HashMap<>();
 
         /** The votes that are surely for this term. */
-        final Map<ObservedNode, Said> granted = new HashMap<>();
+        final Map<ObservedNode, Rpc> granted = new HashMap<>();
 
         /** The votes that may be for this term, and that have arrived. */
-        final Map<ObservedNode, Said> counted = new LinkedHashMap<>();
+        final Map<ObservedNode, Rpc> counted = new LinkedHashMap<>();
 
-        Candidacy(Said request) {
+        Candidacy(Rpc request) {
             this.request = request;
         }
     }
@@ -39,12 +39,21 @@ final class ElectionRules {
     private final Map<ObservedNode, TreeMap<Long, Candidacy>> candidacies = new HashMap<>();
 
     /** The votes of each node by term, with their requests. */
-    private final Map<ObservedNode, TreeMap<Long, Said>> votes = new HashMap<>();
+    private final Map<ObservedNode, TreeMap<Long, Rpc>> votes = new HashMap<>();
 
     /** For each node, its first vote or success in its highest term, with the request. */
-    private final Map<ObservedNode, List<Said>> promises = new HashMap<>();
+    private final Map<ObservedNode, List<Rpc>> promises = new HashMap<>();
 
-    ElectionRules(Reading reading, Reigns reigns, Memories memories) {
+    /**
+     * The requests that each voter has not surely answered, by candidate and voter, then by term.
+     */
+    private final Map<List<ObservedNode>, TreeMap<Long, Rpc>> unanswered = new HashMap<>();
+
+    private final boolean hasOlderTerms;
+    private int fewestVotes = Integer.MAX_VALUE;
+
+    ElectionRules(Reading reading, Reigns reigns, Memories memories, Dialect dialect) {
+        this.hasOlderTerms = dialect.has(Assumption.Habit.OLDER_TERMS);
         this.reading = reading;
         this.reigns = reigns;
         this.memories = memories;
@@ -55,19 +64,21 @@ final class ElectionRules {
     }
 
     /** Returns a node's request for votes in a term. */
-    @Nullable Said requestOf(ObservedNode candidate, long term) {
+    @Nullable Rpc requestOf(ObservedNode candidate, long term) {
         Candidacy candidacy = candidacies(candidate).get(term);
         return candidacy == null ? null : candidacy.request;
     }
 
-    void asks(Said request) {
+    void asks(Rpc request) {
         reigns.voters.add(request.from);
-        reigns.voters.add(request.to);
+        if (reigns.mayVote(request.to)) {
+            reigns.voters.add(request.to);
+        }
         candidacies(request.from).putIfAbsent(request.term, new Candidacy(request));
         Reigns.trim(candidacies(request.from));
-        List<Said> promise = promises.get(request.from);
+        List<Rpc> promise = promises.get(request.from);
         if (promise != null) {
-            Said promised = promise.getLast();
+            Rpc promised = promise.getLast();
             // A candidate may ask again after a restart, but not in a term that it had left.
             if (request.term < promise.getFirst().term
                     && Memories.restartedBetween(promised, request)
@@ -77,19 +88,55 @@ final class ElectionRules {
         }
     }
 
-    void requestArrived(Said request) {
+    void requestArrived(Rpc request) {
         Candidacy candidacy = candidacies(request.from).get(request.term);
         if (candidacy != null) {
             candidacy.asked.putIfAbsent(request.to, request);
         }
+        unanswered(request.from, request.to).putIfAbsent(request.term, request);
+        Reigns.trim(unanswered(request.from, request.to));
     }
 
-    /** Checks a granted vote. Returns its request, if that is certain. */
-    @Nullable Said grants(Said vote) {
-        Said request = vote.request;
+    private NavigableMap<Long, Rpc> unanswered(ObservedNode candidate, ObservedNode voter) {
+        return unanswered.computeIfAbsent(List.of(candidate, voter), _ -> new TreeMap<>());
+    }
+
+    /** Returns the request that a vote or a refusal answers, if that is certain. */
+    private @Nullable Rpc requestOf(Rpc answer) {
+        NavigableMap<Long, Rpc> open = unanswered(answer.to, answer.from);
+        open.headMap(answer.term).clear();
+        Rpc request = answer.request;
+        if (request == null && hasOlderTerms) {
+            return open.size() == 1 ? open.pollFirstEntry().getValue() : null;
+        }
         if (request == null) {
-            Candidacy candidacy = candidacies(vote.to).get(vote.term);
-            request = candidacy == null ? null : candidacy.asked.get(vote.from);
+            Candidacy candidacy = candidacies(answer.to).get(answer.term);
+            request = candidacy == null ? null : candidacy.asked.get(answer.from);
+        }
+        boolean isOlder =
+                request == null
+                        ? !open.isEmpty() && reading.isOn(Aspect.COMPLETE)
+                        : answer.term < request.term;
+        if (isOlder && !hasOlderTerms && answer.isYes() && answer.term != Rpc.NONE) {
+            reading.correct(Assumption.Habit.OLDER_TERMS);
+        }
+        return request;
+    }
+
+    /** Returns the fewest votes with which a node has become leader, including its own. */
+    int fewestVotes() {
+        return fewestVotes;
+    }
+
+    boolean hasVoted(ObservedNode node) {
+        return votes.containsKey(node);
+    }
+
+    /** Checks the answer to a candidate. Returns its request, if it surely grants that one. */
+    @Nullable Rpc grants(Rpc vote) {
+        Rpc request = requestOf(vote);
+        if (!vote.isYes() || !reigns.mayVote(vote.from)) {
+            return null;
         }
         if (request == null) {
             if (reading.isCalm()
@@ -100,8 +147,9 @@ final class ElectionRules {
             return null;
         }
         vote.request = request;
-        TreeMap<Long, Said> own = votes.computeIfAbsent(vote.from, _ -> new TreeMap<>());
-        Said before = own.put(request.term, vote);
+        reading.judged(Rules.ONE_VOTE);
+        TreeMap<Long, Rpc> own = votes.computeIfAbsent(vote.from, _ -> new TreeMap<>());
+        Rpc before = own.put(request.term, vote);
         Reigns.trim(own);
         if (before != null && !before.to.equals(vote.to) && memories.bind(before, vote)) {
             reading.found(
@@ -130,22 +178,25 @@ final class ElectionRules {
         return request;
     }
 
-    void voteArrived(Said vote) {
+    void voteArrived(Rpc vote) {
         NavigableMap<Long, Candidacy> all = candidacies(vote.to);
-        Said request = vote.request;
+        Rpc request = vote.request;
         // A vote whose term is in doubt counts for the newest election.
         Candidacy candidacy =
                 request != null
                         ? all.get(request.term)
                         : all.isEmpty() ? null : all.lastEntry().getValue();
-        if (candidacy != null) {
+        if (candidacy != null && reigns.mayVote(vote.from)) {
             candidacy.counted.putIfAbsent(vote.from, vote);
         }
     }
 
     /** Checks a vote or a success: the node must not have been in a higher term before. */
-    void agrees(Said request, Said answer) {
-        List<Said> promise = promises.get(answer.from);
+    void agrees(Rpc request, Rpc answer) {
+        List<Rpc> promise = promises.get(answer.from);
+        if (promise != null) {
+            reading.judged(Rules.TERMS);
+        }
         if (promise == null
                 || request.term > promise.getFirst().term
                 || !memories.bind(promise.getLast(), answer)) {
@@ -157,9 +208,9 @@ final class ElectionRules {
         }
     }
 
-    private void wentBack(List<Said> promise, long term, String deed, List<Said> now) {
-        Said last = now.getLast();
-        List<Said> proof = new ArrayList<>(promise);
+    private void wentBack(List<Rpc> promise, long term, String deed, List<Rpc> now) {
+        Rpc last = now.getLast();
+        List<Rpc> proof = new ArrayList<>(promise);
         proof.addAll(now);
         reading.found(
                 Rules.TERMS,
@@ -174,8 +225,8 @@ final class ElectionRules {
                 proof,
                 proof.stream()
                         .map(
-                                said ->
-                                        said.kind == Kind.APPEND || said.kind == Kind.APPEND_ANSWER
+                                rpc ->
+                                        rpc.kind == Kind.APPEND || rpc.kind == Kind.APPEND_ANSWER
                                                 ? Aspect.LOGS
                                                 : Aspect.VOTES)
                         .toArray(Aspect[]::new));
@@ -183,6 +234,9 @@ final class ElectionRules {
 
     /** Checks the first append of a leader. */
     void begins(Reign reign) {
+        Candidacy candidacy = candidacies(reign.leader).get(reign.term);
+        fewestVotes = Math.min(fewestVotes, 1 + (candidacy == null ? 0 : candidacy.counted.size()));
+        reading.judged(Rules.ONE_LEADER);
         Reign rival = reigns.of(reign.term).getFirst();
         if (!rival.leader.equals(reign.leader)) {
             reading.found(
@@ -201,14 +255,15 @@ final class ElectionRules {
     }
 
     private void countVotes(Reign reign) {
+        reading.judged(Rules.ELECTION);
         Candidacy candidacy = candidacies(reign.leader).get(reign.term);
-        Map<ObservedNode, Said> others = candidacy == null ? Map.of() : candidacy.counted;
+        Map<ObservedNode, Rpc> others = candidacy == null ? Map.of() : candidacy.counted;
         if (others.size() >= reigns.majority()) {
             return;
         }
-        List<Said> proof = new ArrayList<>(others.values());
+        List<Rpc> proof = new ArrayList<>(others.values());
         proof.add(reign.first);
-        Said own = votes.getOrDefault(reign.leader, new TreeMap<>()).get(reign.term);
+        Rpc own = votes.getOrDefault(reign.leader, new TreeMap<>()).get(reign.term);
         if (others.size() + 1 < reigns.majority()) {
             String voters =
                     others.keySet().stream()
@@ -230,6 +285,9 @@ final class ElectionRules {
                     Aspect.MEMBERS);
         } else if (own != null && memories.bind(own, reign.first)) {
             proof.add(own);
+            if (own.request != null) {
+                proof.add(own.request);
+            }
             reading.found(
                     Rules.ONE_VOTE,
                     reign.leader,

@@ -67,4 +67,9 @@ final class Fields {
     static String lastPart(String path) {
         return path.substring(path.lastIndexOf('.') + 1);
     }
+
+    /** Returns the value at a path, or the missing node. */
+    static JsonNode at(JsonNode body, String path) {
+        return body.at("/" + path.replace('.', '/'));
+    }
 }

@@ -24,41 +24,34 @@ final class Gists {
 
     private record Place(long index, long term) {}
 
-    private final Reading reading;
-    private final Calibration calibration;
     private final Set<Place> knownEntries = new HashSet<>();
     private final Set<List<String>> knownNames = new HashSet<>();
 
-    Gists(Reading reading, Calibration calibration) {
-        this.reading = reading;
-        this.calibration = calibration;
-    }
-
     /** Call it once for each message, after the rules have seen it. */
-    Gist of(Said said) {
-        Said request = said.request != null ? said.request : said.paired;
-        boolean asks = said.kind == Kind.VOTE_REQUEST;
+    Gist of(Rpc rpc, RuleCheck check) {
+        Rpc request = rpc.request != null ? rpc.request : rpc.paired;
+        boolean asks = rpc.kind == Kind.VOTE_REQUEST;
         return new Gist(
-                said.seenAt,
-                Gist.Kind.valueOf(said.kind.name()),
-                known(said.term),
-                known(asks ? said.lastIndex : said.isAppend() ? said.prevIndex : said.match),
-                known(asks ? said.lastTerm : said.prevTerm),
-                Arrays.stream(said.entryTerms).mapToObj(term -> Math.max(0, term)).toList(),
-                said.commit == Said.NONE ? null : calibration.committedIndex(said),
-                said.yes,
+                rpc.seenAt,
+                Gist.Kind.valueOf(rpc.kind.name()),
+                known(rpc.term),
+                known(asks ? rpc.lastIndex : rpc.isAppend() ? rpc.prevIndex : rpc.match),
+                known(asks ? rpc.lastTerm : rpc.prevTerm),
+                Arrays.stream(rpc.entryTerms).mapToObj(term -> Math.max(0, term)).toList(),
+                rpc.commit == Rpc.NONE ? null : check.calibration.committedIndex(rpc),
+                rpc.yes,
                 request == null ? null : request.seenAt,
                 Stream.of(Aspect.LOGS, Aspect.COMPLETE, Aspect.MEMBERS, Aspect.MEMORY)
-                        .allMatch(reading::isOn),
-                newEntries(said),
-                newNames(said));
+                        .allMatch(check.reading::isOn),
+                newEntries(rpc),
+                newNames(rpc));
     }
 
     private static @Nullable Long known(long number) {
-        return number == Said.NONE ? null : number;
+        return number == Rpc.NONE ? null : number;
     }
 
-    private Map<Long, String> newEntries(Said append) {
+    private Map<Long, String> newEntries(Rpc append) {
         Map<Long, String> entries = new TreeMap<>();
         if (knownEntries.size() > KNOWN_MAX) {
             knownEntries.clear();
@@ -89,16 +82,16 @@ final class Gists {
                 .collect(Collectors.joining(" "));
     }
 
-    private static boolean isPlace(String field) {
+    static boolean isPlace(String field) {
         String plain = Fields.plain(field);
         return plain.endsWith("index") || Name.ENTRY_TERM.usual.matcher(plain).matches();
     }
 
-    private Map<String, List<String>> newNames(Said said) {
+    private Map<String, List<String>> newNames(Rpc rpc) {
         Map<String, List<String>> names = new TreeMap<>();
-        if (said.isOfRaft() && knownNames.size() < KNOWN_MAX) {
-            said.spellings.forEach((name, own) -> learn(name.word, own, names));
-            learn(said.kind.word, said.type.isEmpty() ? said.label : said.type, names);
+        if (rpc.isOfRaft() && knownNames.size() < KNOWN_MAX) {
+            rpc.spellings.forEach((name, own) -> learn(name.word, own, names));
+            learn(rpc.kind.word, rpc.type.isEmpty() ? rpc.label : rpc.type, names);
         }
         return names;
     }

@@ -16,7 +16,7 @@ final class MatchingRule {
     private final TreeMap<Long, TreeMap<Long, Long>> received = new TreeMap<>();
 
     /** The node may have all entries up to this index, through messages that do not show them. */
-    private long unknownUpTo = Said.NONE;
+    private long unknownUpTo = Rpc.NONE;
 
     MatchingRule(Reading reading, Reigns reigns) {
         this.reading = reading;
@@ -27,10 +27,10 @@ final class MatchingRule {
         unknownUpTo = Math.max(unknownUpTo, index);
     }
 
-    void arrived(Said append) {
+    void arrived(Rpc append) {
         for (int i = 0; append.hasEntries() && i < append.entryTerms.length; i++) {
             long index = append.prevIndex + 1 + i;
-            if (append.entryTerms[i] == Said.NONE) {
+            if (append.entryTerms[i] == Rpc.NONE) {
                 mayHaveUpTo(index);
             } else if (!has(index, append.entryTerms[i])) {
                 var ranges = received.computeIfAbsent(append.entryTerms[i], _ -> new TreeMap<>());
@@ -51,7 +51,7 @@ final class MatchingRule {
     /**
      * @param compactable an append that begins up to this index may succeed unchecked
      */
-    void accepts(Said request, Said answer, long compactable) {
+    void accepts(Rpc request, Rpc answer, long compactable) {
         List<Reign> authors = reigns.of(request.prevTerm);
         if (request.hasEntries()
                 && request.prevIndex > Math.max(unknownUpTo, compactable)
@@ -59,8 +59,14 @@ final class MatchingRule {
                 // author.
                 && authors.size() == 1
                 && authors.getFirst().termAt(request.prevIndex) == request.prevTerm
-                && !authors.getFirst().leader.equals(answer.from)
-                && !has(request.prevIndex, request.prevTerm)) {
+                && !authors.getFirst().leader.equals(answer.from)) {
+            check(request, answer);
+        }
+    }
+
+    private void check(Rpc request, Rpc answer) {
+        reading.judged(Rules.LOG_MATCHING);
+        if (!has(request.prevIndex, request.prevTerm)) {
             reading.found(
                     Rules.LOG_MATCHING,
                     answer.from,

@@ -12,17 +12,17 @@ final class Memories {
     }
 
     /** Returns whether a node must have known the one message when it wrote the other. */
-    boolean bind(Said one, Said other) {
-        ObservedNode node = one.from;
-        return !forgetful.contains(node) || (one.life == node.life && other.life == node.life);
+    boolean bind(Rpc one, Rpc other) {
+        int life = Math.max(one.lifeWhenSeen, other.lifeWhenSeen);
+        return !forgetful.contains(one.from) || (one.life == life && other.life == life);
     }
 
     /** Returns whether a node has surely restarted between two of its messages. */
-    static boolean restartedBetween(Said earlier, Said later) {
+    static boolean restartedBetween(Rpc earlier, Rpc later) {
         return later.life > earlier.lifeWhenSeen;
     }
 
-    static String killed(Said earlier, Said later) {
+    static String killed(Rpc earlier, Rpc later) {
         return restartedBetween(earlier, later) ? ", was killed" : "";
     }
 }

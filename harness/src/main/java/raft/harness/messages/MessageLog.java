@@ -12,6 +12,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Records every message and when it arrives, one JSON line each. */
 public final class MessageLog implements Closeable {
@@ -37,11 +38,11 @@ public final class MessageLog implements Closeable {
      * @param arrivals arrival time of each copy in nanoseconds; none if the message is lost
      */
     public void sent(long nowNanos, String message, long... arrivals) {
-        sent(nowNanos, message, null, arrivals);
+        sent(nowNanos, message, List.of(), arrivals);
     }
 
-    /** Records a message together with its meaning, if that is known. */
-    public void sent(long nowNanos, String message, @Nullable Gist gist, long... arrivals) {
+    /** Records a message together with its meaning, if that is known. A batch has several. */
+    public void sent(long nowNanos, String message, List<Gist> gists, long... arrivals) {
         if (out == null) {
             return;
         }
@@ -54,8 +55,13 @@ public final class MessageLog implements Closeable {
             millis(line, arrivals[i]);
         }
         line.append("],\"message\":").append(message);
-        if (gist != null) {
-            line.append(",\"raft\":").append(JsonMapper.shared().writeValueAsString(gist));
+        if (!gists.isEmpty()) {
+            line.append(",\"raft\":")
+                    .append(JsonMapper.shared().writeValueAsString(gists.getFirst()));
+        }
+        if (gists.size() > 1) {
+            line.append(",\"moreRaft\":")
+                    .append(JsonMapper.shared().writeValueAsString(gists.subList(1, gists.size())));
         }
         line.append("}\n");
         try {

@@ -14,33 +14,32 @@ import java.util.stream.Collectors;
 final class NameGuesses {
     private static final int CANDIDATES_MAX = 8;
 
-    private final Collection<Said> samples;
+    private final Collection<Rpc> samples;
 
-    NameGuesses(Collection<Said> samples) {
+    NameGuesses(Collection<Rpc> samples) {
         this.samples = samples;
     }
 
     /** Returns whether some message has this field or is of this kind. */
     boolean isFound(String word) {
-        return samples.stream().anyMatch(said -> said.kind.word.equals(word) || has(said, word));
+        return samples.stream().anyMatch(rpc -> rpc.kind.word.equals(word) || has(rpc, word));
     }
 
-    private static boolean has(Said said, String word) {
+    private static boolean has(Rpc rpc, String word) {
         for (Name name : Name.values()) {
             if (name.word.equals(word)) {
                 return switch (name) {
-                    case TERM -> said.term != Said.NONE;
-                    case LAST_LOG_INDEX -> said.lastIndex != Said.NONE;
-                    case LAST_LOG_TERM -> said.lastTerm != Said.NONE;
-                    case PREV_LOG_INDEX -> said.prevIndex != Said.NONE;
-                    case PREV_LOG_TERM -> said.prevTerm != Said.NONE;
-                    case LEADER_COMMIT -> said.commit != Said.NONE;
-                    case MATCH_INDEX -> said.match != Said.NONE;
-                    case ENTRIES -> !said.entries.isMissingNode();
-                    case ENTRY_TERM ->
-                            said.entryTerms.length > 0 && said.entryTerms[0] != Said.NONE;
-                    case VOTE_GRANTED -> said.kind == Kind.VOTE_ANSWER && said.yes != null;
-                    case SUCCESS -> said.kind == Kind.APPEND_ANSWER && said.yes != null;
+                    case TERM -> rpc.term != Rpc.NONE;
+                    case LAST_LOG_INDEX -> rpc.lastIndex != Rpc.NONE;
+                    case LAST_LOG_TERM -> rpc.lastTerm != Rpc.NONE;
+                    case PREV_LOG_INDEX -> rpc.prevIndex != Rpc.NONE;
+                    case PREV_LOG_TERM -> rpc.prevTerm != Rpc.NONE;
+                    case LEADER_COMMIT -> rpc.commit != Rpc.NONE;
+                    case MATCH_INDEX -> rpc.match != Rpc.NONE;
+                    case ENTRIES -> !rpc.entries.isMissingNode();
+                    case ENTRY_TERM -> rpc.entryTerms.length > 0 && rpc.entryTerms[0] != Rpc.NONE;
+                    case VOTE_GRANTED -> rpc.kind == Kind.VOTE_ANSWER && rpc.yes != null;
+                    case SUCCESS -> rpc.kind == Kind.APPEND_ANSWER && rpc.yes != null;
                 };
             }
         }
@@ -63,11 +62,10 @@ final class NameGuesses {
 
     private String fields(Predicate<JsonNode> fits) {
         Map<String, Integer> counts = new LinkedHashMap<>();
-        for (Said said : samples) {
-            for (Field field : Fields.of(said.body, one -> one.value().path(0).isContainer())) {
+        for (Rpc rpc : samples) {
+            for (Field field : Fields.of(rpc.body, one -> one.value().path(0).isContainer())) {
                 if (fits.test(field.value())
-                        && (field.value().isArray()
-                                || said.unexplained.containsKey(field.path()))) {
+                        && (field.value().isArray() || rpc.unexplained.containsKey(field.path()))) {
                     counts.merge(field.path(), 1, Integer::sum);
                 }
             }

@@ -218,37 +218,48 @@ public final class NodeState {
         }
     }
 
-    /** Returns the highest index that the node is known to have committed or compacted. */
+    /** Returns the highest index that the node has reported as committed or compacted. */
     long compactable() {
-        return Math.max(commit, snapshot);
+        return reports ? Math.max(commit, snapshot) : 0;
     }
 
     /** Updates the state from a message that this node sent. */
-    void sent(Said said) {
-        if (reports || said.kind == Kind.PRE_VOTE || said.term < term) {
+    void sent(Rpc rpc) {
+        showsRole(rpc);
+        Rpc request = rpc.kind == Kind.VOTE_ANSWER ? rpc.request : rpc.paired;
+        if (request != null && rpc.isYes() && rpc.kind == Kind.VOTE_ANSWER) {
+            votedFor(request, rpc.millis);
+        } else if (request != null && rpc.isYes()) {
+            follows(request, rpc.millis);
+        }
+        rpc.accepted.forEach(append -> accepted(append, rpc.millis));
+    }
+
+    private void showsRole(Rpc rpc) {
+        if (reports || rpc.kind == Kind.PRE_VOTE || rpc.term < term) {
             return;
         }
-        long millis = said.millis;
-        boolean isNewTerm = said.term > term;
-        switch (said.kind) {
+        long millis = rpc.millis;
+        boolean isNewTerm = rpc.term > term;
+        switch (rpc.kind) {
             case VOTE_REQUEST -> {
-                term(said.term, millis);
+                term(rpc.term, millis);
                 // A request may leave after the election is decided.
                 role(isNewTerm || role.isEmpty() ? "candidate" : role, millis);
             }
             case APPEND -> {
-                term(said.term, millis);
+                term(rpc.term, millis);
                 role("leader", millis);
-                if (said.prevIndex != Said.NONE) {
-                    holds(said, millis);
+                if (rpc.prevIndex != Rpc.NONE) {
+                    holds(rpc, millis);
                 }
-                commit(Math.max(commit, said.commit), millis);
+                commit(Math.max(commit, rpc.commit), millis);
             }
             case VOTE_ANSWER, APPEND_ANSWER, SNAPSHOT_ANSWER -> {
-                term(said.term, millis);
+                term(rpc.term, millis);
                 // A rejection does not prove that the node is a follower: leaders and candidates
                 // also reject requests.
-                if (isNewTerm || role.isEmpty() || said.isYes()) {
+                if (isNewTerm || role.isEmpty() || rpc.isYes()) {
                     role("follower", millis);
                 }
             }
@@ -274,7 +285,7 @@ public final class NodeState {
     }
 
     /** Records a vote that this node granted. */
-    void votedFor(Said request, long millis) {
+    private void votedFor(Rpc request, long millis) {
         if (!reports && request.term >= term) {
             term(request.term, millis);
             role("follower", millis);
@@ -283,7 +294,7 @@ public final class NodeState {
     }
 
     /** Records that this node accepted a message of a leader. */
-    void follows(Said request, long millis) {
+    private void follows(Rpc request, long millis) {
         if (!reports && request.term >= term) {
             term(request.term, millis);
             role("follower", millis);
@@ -292,7 +303,7 @@ public final class NodeState {
     }
 
     /** Records an append that this node accepted. */
-    void accepted(Said request, long millis) {
+    private void accepted(Rpc request, long millis) {
         follows(request, millis);
         if (!reports && request.term == term) {
             holds(request, millis);
@@ -304,7 +315,7 @@ public final class NodeState {
      * Records that this node has the entries of an append. As in Raft, only a conflict replaces
      * entries, so a late request changes nothing.
      */
-    private void holds(Said request, long millis) {
+    private void holds(Rpc request, long millis) {
         long[] terms = request.entryTerms;
         long from = request.prevIndex + 1;
         int same = 0;

@@ -70,14 +70,22 @@ public final class Observer {
 
     // ---- What happens ----
 
-    /** Reads a message between nodes when it is sent. Returns whether it breaks a rule of Raft. */
-    public Judgment check(ObservedNode from, ObservedNode to, Message message, long millis) {
+    /** Reads a message between nodes when it is sent. */
+    public void check(ObservedNode from, ObservedNode to, Message message, long millis) {
         if (!from.equals(to)) {
-            Said said = new Said(from, to, from.life, "", message.body(), millis);
+            Said said = new Said(from, to, message, millis);
             underway.put(message, said);
             raftMessages.sent(said);
         }
-        List<Judgment> broken = raftMessages.broken();
+    }
+
+    /**
+     * Returns whether the messages break a rule of Raft.
+     *
+     * @param isFinal whether the run is over; before, a finding that was in doubt may be told late
+     */
+    public Judgment verdict(boolean isFinal) {
+        List<Judgment> broken = isFinal ? raftMessages.broken() : raftMessages.brokenSoFar();
         return broken.isEmpty() ? Judgment.VALID : broken.getFirst();
     }
 
@@ -106,6 +114,7 @@ public final class Observer {
             hardRequests.sent(from, message);
         } else if (message.to().equals(Message.LAB)) {
             appliedStates.reported(from, message.body());
+            raftMessages.reported(from);
         }
         if (from.state.role().equals("leader") && from.state.term() != ledBefore) {
             elected(from, from.state.term());
@@ -135,7 +144,7 @@ public final class Observer {
         Said said = underway.get(message);
         if (said != null) {
             raftMessages.arrived(said);
-            if (said.kind == Kind.SNAPSHOT) {
+            if (said.rpcs.stream().anyMatch(rpc -> rpc.kind == Kind.SNAPSHOT)) {
                 hard.gotSnapshot(said.to);
                 appliedStates.offered(said.to);
             }
@@ -143,9 +152,9 @@ public final class Observer {
     }
 
     /** Returns what a message between nodes means. Call it after {@link #check}. */
-    public @Nullable Gist gist(Message message) {
+    public List<Gist> gists(Message message) {
         Said said = underway.get(message);
-        return said == null ? null : said.gist;
+        return said == null ? List.of() : said.gists();
     }
 
     /** See {@link Said#heard}. Call it after {@link #check}. */
@@ -164,12 +173,23 @@ public final class Observer {
         raftMessages.endCalm();
     }
 
-    /** Returns null if the programs report their own state, or send no messages. */
+    /** See {@link RaftMessages#mayHaveOtherVoters}. */
+    public boolean mayHaveOtherVoters() {
+        return !reportsState() && raftMessages.mayHaveOtherVoters(nodes);
+    }
+
+    private boolean reportsState() {
+        return nodes.stream().anyMatch(node -> node.state.reports());
+    }
+
+    /**
+     * Returns null if the programs send no messages, or report their own state and need no warning.
+     */
     public @Nullable Overheard overheard() {
-        return nodes.stream().anyMatch(node -> node.state.reports())
-                        || raftMessages.understanding().messageCount() == 0
-                ? null
-                : raftMessages.overheard(List.of(), "");
+        Overheard heard = raftMessages.overheard(List.of(), "");
+        Overheard.Reading reading = heard.reading();
+        boolean warns = !reading.warnings().isEmpty() || !reading.unusedNames().isEmpty();
+        return reading.count() == 0 || (reportsState() && !warns) ? null : heard;
     }
 
     /** Notes an answer to a client that is waiting for it. */
@@ -204,11 +224,17 @@ public final class Observer {
      */
     public boolean asksForSecondVote(Message message) {
         Said said = underway.get(message);
-        if (said == null || said.kind != Kind.VOTE_REQUEST || said.to.state.reports()) {
+        if (said == null || said.to.state.reports()) {
             return false;
         }
         String vote = said.to.state.vote();
-        return said.to.state.term() == said.term && vote != null && !vote.equals(said.from.name);
+        return vote != null
+                && !vote.equals(said.from.name)
+                && said.rpcs.stream()
+                        .anyMatch(
+                                rpc ->
+                                        rpc.kind == Kind.VOTE_REQUEST
+                                                && rpc.term == said.to.state.term());
     }
 
     /** Returns how many leaders have been elected. */

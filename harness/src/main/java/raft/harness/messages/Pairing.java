@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Finds the requests that an answer belongs to, on the link from one node to another.
@@ -19,14 +20,15 @@ final class Pairing {
     private static final int REQUESTS_MAX = 500;
 
     /** Answered requests stay too, because a second answer can follow. */
-    private final Map<String, Said> byId = new LinkedHashMap<>();
+    private final Map<String, Rpc> byId = new LinkedHashMap<>();
 
     private boolean idsAreUnique = true;
+    private boolean reusesIds;
 
     // The appends of one term that have reached one process, and its answers.
-    private final List<Said> requests = new ArrayList<>();
-    private final List<Said> answers = new ArrayList<>();
-    private long term = Said.NONE;
+    private final List<Rpc> requests = new ArrayList<>();
+    private final List<Rpc> answers = new ArrayList<>();
+    private long term = Rpc.NONE;
     private int life;
 
     /** False once there was an extra answer, or very many requests got none. */
@@ -36,25 +38,26 @@ final class Pairing {
     private int staleCount;
 
     /** The newest appends with entries that have arrived, by the index at which they end. */
-    private final Map<Long, Said> byEnd = new LinkedHashMap<>();
+    private final Map<Long, Rpc> byEnd = new LinkedHashMap<>();
 
     /** How often the index in a success was so much higher than the end of its request. */
     private final Map<Long, Integer> matchShifts = new HashMap<>();
 
     /** Notes a message of the asking node. */
-    void sent(Said request) {
+    void sent(Rpc request) {
         if (!request.id.isEmpty()) {
             // A new process may use the IDs of an old one, but asks in a higher term.
-            Said before = byId.remove(request.id);
+            Rpc before = byId.remove(request.id);
             idsAreUnique &=
                     before == null
                             || before.term != request.term
                             || before.body.equals(request.body);
+            reusesIds |= before != null && before.term != request.term;
             put(byId, request.id, request);
         }
     }
 
-    private static <K> void put(Map<K, Said> newest, K key, Said request) {
+    private static <K> void put(Map<K, Rpc> newest, K key, Rpc request) {
         newest.put(key, request);
         if (newest.size() > REQUESTS_MAX) {
             newest.remove(newest.keySet().iterator().next());
@@ -62,23 +65,26 @@ final class Pairing {
     }
 
     /** Returns the request that an answer names by its ID. */
-    @Nullable Said named(Said answer) {
-        Said request = idsAreUnique ? byId.get(answer.repliesTo) : null;
+    @Nullable Rpc named(Rpc answer) {
+        Rpc request = idsAreUnique ? byId.get(answer.repliesTo) : null;
         boolean fits =
                 request != null
                         && request.arrivedAt > 0
-                        && (answer.term == Said.NONE
+                        && (answer.term == Rpc.NONE
                                 || !answer.isYes()
-                                || answer.term == request.term);
+                                || answer.term == request.term
+                                || (answer.term < request.term && !reusesIds));
         return fits ? request : null;
     }
 
     /** Notes the arrival of a message that may get the answer of an append. */
-    void arrived(Said request) {
-        if (request.to.life != life || request.term > term) {
+    void arrived(Rpc request) {
+        if (request.lifeAtArrival != life || request.term > term) {
             staleCount =
-                    request.to.life == life ? staleCount + requests.size() - answers.size() : 0;
-            life = request.to.life;
+                    request.lifeAtArrival == life
+                            ? staleCount + requests.size() - answers.size()
+                            : 0;
+            life = request.lifeAtArrival;
             term = request.term;
             counts = true;
             requests.clear();
@@ -99,13 +105,13 @@ final class Pairing {
     }
 
     /** Returns the appends that are now known to have got an answer like this one. */
-    List<Said> answered(Said answer) {
-        Said named = answer.request;
-        List<Said> settled = named == null ? counted(answer) : List.of(named);
+    List<Rpc> answered(Rpc answer) {
+        Rpc named = answer.request;
+        List<Rpc> settled = named == null ? counted(answer) : List.of(named);
         if (named != null && requests.remove(named)) {
             counts &= answers.size() <= requests.size();
         }
-        if (answer.isYes() && answer.match != Said.NONE) {
+        if (answer.isYes() && answer.match != Rpc.NONE) {
             if (settled.size() == 1 && settled.getFirst().hasEntries() && matchShifts.size() < 2) {
                 matchShifts.merge(answer.match - settled.getFirst().end(), 1, Integer::sum);
             }
@@ -116,27 +122,27 @@ final class Pairing {
     /**
      * Returns an append whose entries a success acknowledges by its index; it may answer another.
      */
-    @Nullable Said matched(Said answer) {
-        boolean isOfTerm = answer.term == term || (answer.term == Said.NONE && staleCount == 0);
+    @Nullable Rpc matched(Rpc answer) {
+        boolean isOfTerm = answer.term == term || (answer.term == Rpc.NONE && staleCount == 0);
         return answer.isYes() && isOfTerm && answer.life == life
                 ? byEnd.get(matchedIndex(answer))
                 : null;
     }
 
     /**
-     * Returns the index up to which a success says that the logs match, or {@link Said#NONE} if its
+     * Returns the index up to which a success says that the logs match, or {@link Rpc#NONE} if its
      * index has not always been the end of the request.
      */
-    long matchedIndex(Said answer) {
-        if (answer.match == Said.NONE || matchShifts.size() != 1) {
-            return Said.NONE;
+    long matchedIndex(Rpc answer) {
+        if (answer.match == Rpc.NONE || matchShifts.size() != 1) {
+            return Rpc.NONE;
         }
         var shift = matchShifts.entrySet().iterator().next();
-        return shift.getValue() >= 2 ? answer.match - shift.getKey() : Said.NONE;
+        return shift.getValue() >= 2 ? answer.match - shift.getKey() : Rpc.NONE;
     }
 
-    private List<Said> counted(Said answer) {
-        boolean hasTerm = answer.term != Said.NONE;
+    private List<Rpc> counted(Rpc answer) {
+        boolean hasTerm = answer.term != Rpc.NONE;
         counts &= !answer.mayBeVote;
         if (answer.life != life) {
             counts &= answer.lifeWhenSeen != life;
@@ -160,8 +166,10 @@ final class Pairing {
                                 other ->
                                         other.term == answer.term
                                                 && other.kind == answer.kind
-                                                && other.isYes() == answer.isYes());
-        List<Said> settled = agree ? List.copyOf(requests) : List.of();
+                                                && Objects.equals(other.yes, answer.yes)
+                                                && other.isVoid == answer.isVoid);
+        answer.companions = List.copyOf(answers.subList(0, answers.size() - 1));
+        List<Rpc> settled = agree ? List.copyOf(requests) : List.of();
         requests.clear();
         answers.clear();
         return settled;

@@ -6,25 +6,30 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Quotes messages in the program's own words, without most of their data. */
-final class Quotes {
+/** Quotes messages in the program's own words, with every field but without long data. */
+public final class Quotes {
     private static final int TEXT_MAX = 32;
-    private static final int QUOTE_MAX = 400;
-    private static final int DEPTH_MAX = 5;
+    private static final int QUOTE_MAX = 2_000;
+    private static final int ELEMENT_MAX = 160;
+    private static final int DEPTH_MAX = 6;
 
     private Quotes() {}
 
     /** Returns a line for each message, in the order in which the lab saw them. */
-    static String of(List<Said> proof) {
+    static List<String> of(List<Rpc> proof) {
         return proof.stream()
                 .distinct()
-                .sorted(Comparator.comparingLong(said -> said.seenAt))
-                .map(said -> "\n  " + said.from + " to " + said.to + ": " + of(said))
-                .collect(Collectors.joining());
+                .sorted(Comparator.comparingLong(rpc -> rpc.seenAt))
+                .map(rpc -> rpc.from + " to " + rpc.to + ": " + of(rpc))
+                .toList();
     }
 
-    static String of(Said said) {
-        String text = (said.label.isEmpty() ? "" : said.label + " ") + brief(said.body, 0);
+    static String of(Rpc rpc) {
+        return of(rpc.label, rpc.body);
+    }
+
+    public static String of(String label, JsonNode body) {
+        String text = (label.isEmpty() ? "" : label + " ") + brief(body, 0);
         return cut(text.replaceAll("\\p{Cntrl}", "?"), QUOTE_MAX);
     }
 
@@ -37,9 +42,13 @@ final class Quotes {
                     .map(field -> field.getKey() + ": " + brief(field.getValue(), depth + 1))
                     .collect(Collectors.joining(", ", "{", "}"));
         }
-        if (value.isArray() && value.size() > 1 && value.get(0).isContainer()) {
+        if (value.isArray()
+                && value.size() > 1
+                && value.valueStream().allMatch(JsonNode::isContainer)) {
             return "[%d more, %s]"
-                    .formatted(value.size() - 1, brief(value.get(value.size() - 1), depth + 1));
+                    .formatted(
+                            value.size() - 1,
+                            cut(brief(value.get(value.size() - 1), depth + 1), ELEMENT_MAX));
         }
         if (value.isArray()) {
             return value.valueStream()

@@ -1,24 +1,26 @@
 package raft.harness.messages;
 
-import raft.harness.judge.Judgment;
 import raft.harness.judge.Rule;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Knows how far the lab may trust its reading of the messages, and holds back each finding whose
  * {@link Aspect}s are not confirmed.
  */
 final class Reading {
-    private static final int FINDINGS_MAX = 100;
-
-    private record Finding(Judgment judgment, Set<Aspect> needs) {}
+    private static final int KEYS_MAX = 200_000;
+    private static final int CORRECTIONS_MAX = 50;
 
     private final Set<Aspect> confirmed = EnumSet.noneOf(Aspect.class);
 
@@ -28,7 +30,12 @@ final class Reading {
     /** Why an aspect is unknown from some moment on. Earlier findings stand. */
     private final Map<Aspect, String> stopped = new EnumMap<>(Aspect.class);
 
-    private final List<Finding> findings = new ArrayList<>();
+    /** The first breach of each rule. The others are mostly its echoes, and have only a key. */
+    private final List<Breach> breaches = new ArrayList<>();
+
+    private final Map<Breach.Key, Set<Aspect>> keys = new HashMap<>();
+    private final Map<Rule, Long> cases = new HashMap<>();
+    private final Set<Assumption> corrections = new LinkedHashSet<>();
     private boolean isCalm = true;
 
     /** Returns whether no fault has been injected yet. */
@@ -58,7 +65,7 @@ final class Reading {
         return isTrusted(aspect) && !stopped.containsKey(aspect) && (base == null || isOn(base));
     }
 
-    private boolean isTrusted(Aspect aspect) {
+    boolean isTrusted(Aspect aspect) {
         Aspect base = aspect.base();
         return !doubted.containsKey(aspect)
                 && (!aspect.needsConfirmation() || confirmed.contains(aspect))
@@ -72,43 +79,73 @@ final class Reading {
         return own.isEmpty() && base != null ? whyOff(base) : own;
     }
 
-    /**
-     * Notes a broken rule. Only the first finding of a rule is kept, because the others are mostly
-     * its echoes.
-     *
-     * @param proof the messages that show it; the last one is the culprit's
-     */
-    void found(Rule rule, ObservedNode culprit, String words, List<Said> proof, Aspect... needs) {
-        Set<Aspect> needed = EnumSet.noneOf(Aspect.class);
-        Collections.addAll(needed, needs);
-        if (findings.size() == FINDINGS_MAX
-                || needed.stream().anyMatch(stopped::containsKey)
-                || findings.stream()
-                        .anyMatch(
-                                one ->
-                                        one.judgment.rule().equals(rule)
-                                                && one.needs.equals(needed))) {
-            return;
-        }
-        long millis = proof.stream().mapToLong(said -> said.millis).max().orElse(-1);
-        Judgment judgment =
-                Judgment.violation(rule, words + Quotes.of(proof))
-                        .shownBy(
-                                proof.stream()
-                                        .map(said -> said.seenAt)
-                                        .distinct()
-                                        .sorted()
-                                        .toList());
-        findings.add(new Finding(judgment.at(millis).by(culprit.name).named(), needed));
+    boolean trustsAllOf(Reading other) {
+        return Stream.of(Aspect.values())
+                .filter(Aspect::needsConfirmation)
+                .filter(other::isTrusted)
+                .allMatch(this::isTrusted);
     }
 
-    /** Returns the findings that can be trusted, oldest first. */
-    List<Judgment> broken() {
-        return findings.isEmpty()
+    /**
+     * Notes a fact about the program that this reading lacks. The run must be judged again with it.
+     */
+    void correct(Assumption fact) {
+        if (corrections.size() < CORRECTIONS_MAX) {
+            corrections.add(fact);
+        }
+    }
+
+    Set<Assumption> corrections() {
+        return corrections;
+    }
+
+    /** Counts a message that could have broken a rule. */
+    void judged(Rule rule) {
+        if (stopped.isEmpty()
+                || Invariant.needsOf(rule).stream().allMatch(need -> whyOff(need).isEmpty())) {
+            cases.merge(rule, 1L, Long::sum);
+        }
+    }
+
+    long cases(Invariant invariant) {
+        return invariant.needs().stream().allMatch(this::isTrusted)
+                ? cases.getOrDefault(invariant.rule(), 0L)
+                : 0;
+    }
+
+    /**
+     * Notes a broken rule.
+     *
+     * @param proof the messages that show it
+     */
+    void found(Rule rule, ObservedNode culprit, String words, List<Rpc> proof, Aspect... needs) {
+        Set<Aspect> needed = EnumSet.noneOf(Aspect.class);
+        Collections.addAll(needed, needs);
+        if (keys.size() == KEYS_MAX || needed.stream().anyMatch(stopped::containsKey)) {
+            return;
+        }
+        Breach breach = new Breach(rule, culprit, words, proof, needed);
+        keys.putIfAbsent(breach.key(), needed);
+        if (breaches.stream()
+                .noneMatch(one -> one.rule().equals(rule) && one.needs().equals(needed))) {
+            breaches.add(breach);
+        }
+    }
+
+    /** Returns the first breaches whose aspects are confirmed, oldest first. */
+    List<Breach> breaches() {
+        return breaches.isEmpty()
                 ? List.of()
-                : findings.stream()
-                        .filter(one -> one.needs.stream().allMatch(this::isTrusted))
-                        .map(Finding::judgment)
+                : breaches.stream()
+                        .filter(one -> one.needs().stream().allMatch(this::isTrusted))
                         .toList();
+    }
+
+    /** Returns all breaches whose aspects are confirmed. */
+    Set<Breach.Key> breachKeys() {
+        return keys.entrySet().stream()
+                .filter(one -> one.getValue().stream().allMatch(this::isTrusted))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 }

@@ -21,7 +21,7 @@ final class Reign {
 
     final ObservedNode leader;
     final long term;
-    final Said first;
+    final Rpc first;
 
     /** The highest index that each follower may have acknowledged. */
     final Map<ObservedNode, Long> acknowledged = new HashMap<>();
@@ -30,22 +30,22 @@ final class Reign {
     final Map<ObservedNode, Long> delivered = new HashMap<>();
 
     /** The append with the highest commit index. */
-    @Nullable Said committing;
+    @Nullable Rpc committing;
 
     /** The highest index that the leader has sent or named. */
-    long highest = Said.NONE;
+    long highest = Rpc.NONE;
 
     private final TreeMap<Long, Run> runs = new TreeMap<>();
 
-    Reign(Said first) {
+    Reign(Rpc first) {
         this.leader = first.from;
         this.term = first.term;
         this.first = first;
     }
 
     /** Learns from an append. Returns false if it contradicts an earlier one. */
-    boolean learn(Said append) {
-        if (append.prevIndex == Said.NONE) {
+    boolean learn(Rpc append) {
+        if (append.prevIndex == Rpc.NONE) {
             return true;
         }
         highest = Math.max(highest, append.end());
@@ -97,14 +97,14 @@ final class Reign {
         return earlier != null && index <= earlier.getValue().high;
     }
 
-    /** Returns the index at which the log ended before this term, or {@link Said#NONE}. */
+    /** Returns the index at which the log ended before this term, or {@link Rpc#NONE}. */
     long inheritedEnd() {
         Run own = runs.get(term);
-        return own != null && isInherited(own.low - 1) ? own.low - 1 : Said.NONE;
+        return own != null && isInherited(own.low - 1) ? own.low - 1 : Rpc.NONE;
     }
 
     /**
-     * Returns an index up to which two logs are surely equal, or {@link Said#NONE}. Logs that share
+     * Returns an index up to which two logs are surely equal, or {@link Rpc#NONE}. Logs that share
      * an entry share all before it (§5.3).
      */
     long sharedWith(Reign other) {
@@ -114,6 +114,6 @@ final class Reign {
                 return Math.min(run.getValue().high, same.high);
             }
         }
-        return Said.NONE;
+        return Rpc.NONE;
     }
 }

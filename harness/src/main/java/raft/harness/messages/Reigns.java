@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The newest leaders, by term, and the nodes that vote. */
 final class Reigns {
@@ -18,6 +19,19 @@ final class Reigns {
     final Set<ObservedNode> voters = new LinkedHashSet<>();
 
     private final TreeMap<Long, List<Reign>> byTerm = new TreeMap<>();
+
+    private final Predicate<String> learners;
+
+    /**
+     * @param learners the nodes that do not count, even if they are asked for a vote
+     */
+    Reigns(Predicate<String> learners) {
+        this.learners = learners;
+    }
+
+    boolean mayVote(ObservedNode node) {
+        return !learners.test(node.name);
+    }
 
     /** Returns the leaders of a term. There are several only if a rule is broken. */
     List<Reign> of(long term) {
@@ -33,7 +47,7 @@ final class Reigns {
         return null;
     }
 
-    Reign begin(Said append) {
+    Reign begin(Rpc append) {
         trim(byTerm);
         Reign reign = new Reign(append);
         byTerm.computeIfAbsent(append.term, _ -> new ArrayList<>()).add(reign);

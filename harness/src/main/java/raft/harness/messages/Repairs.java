@@ -31,9 +31,9 @@ final class Repairs {
     }
 
     private final Map<ObservedNode, Search> searches = new HashMap<>();
-    private long lastStepMillis = Said.NONE;
+    private long lastStepMillis = Rpc.NONE;
 
-    void appends(Reign reign, Said append) {
+    void appends(Reign reign, Rpc append) {
         long index = append.prevIndex;
         Search search = searches.get(append.to);
         if (index < 0) {
@@ -51,6 +51,6 @@ final class Repairs {
     }
 
     boolean isUnderWay(long nowMillis) {
-        return lastStepMillis != Said.NONE && nowMillis - lastStepMillis < PAUSE_MILLIS_MAX;
+        return lastStepMillis != Rpc.NONE && nowMillis - lastStepMillis < PAUSE_MILLIS_MAX;
     }
 }

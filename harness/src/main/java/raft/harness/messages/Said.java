@@ -7,23 +7,18 @@ import raft.harness.cluster.Gist;
 import raft.harness.faults.Cue;
 import raft.harness.program.Message;
 
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.RawValue;
 
-import java.util.EnumMap;
-import java.util.EnumSet;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
-/** One message between two nodes, and what the lab has read in it. */
+/** One message between two nodes, as the transport saw it. It may be a batch. */
 public final class Said {
-    /** The value of a number that the message does not have. */
-    static final long NONE = Long.MIN_VALUE;
-
     private static final int BODY_CHARS_MAX = 1_000;
 
     final ObservedNode from;
@@ -41,9 +36,6 @@ public final class Said {
     /** The request that it answers, if that is certain. */
     @Nullable Said request;
 
-    /** An append that it answers, if the count of answers or its index shows that. */
-    @Nullable Said paired;
-
     boolean isAnswer;
 
     /** Whether it may be an answer because it came back on the connection of {@link #request}. */
@@ -52,69 +44,20 @@ public final class Said {
     /** The sender's life when the lab saw the message. */
     int lifeWhenSeen;
 
-    /** Positions among all sendings and arrivals; {@code arrivedAt} is 0 until it arrives. */
-    long seenAt;
+    /** The highest index that the sender had reported as committed or compacted. */
+    long compactable = Rpc.NONE;
 
-    long arrivedAt;
-    boolean isAnswered;
+    /** What the lab reads in it; empty until the rules have seen it. */
+    List<Rpc> rpcs = List.of();
 
-    /**
-     * The highest term in which the sender's log may have changed. A thread of a deposed leader may
-     * still send an append of its old term, with the log and the commit index of a later one.
-     */
-    long heardTerm = NONE;
+    List<Gist> gists = List.of();
 
-    Kind kind = Kind.OTHER;
+    MessageTrace.@Nullable Sending sending;
 
-    /** The program's own word for the kind, or "". */
-    String type = "";
+    /** The line that a program of --bin has printed, or "". */
+    private String line = "";
 
-    long term = NONE;
-    long lastIndex = NONE;
-    long lastTerm = NONE;
-    long prevIndex = NONE;
-    long prevTerm = NONE;
-    long commit = NONE;
-    long match = NONE;
-    JsonNode entries = MissingNode.getInstance();
-
-    /** The term of each entry, or {@link #NONE}. */
-    long[] entryTerms = {};
-
-    /** Whether a vote is granted or an append succeeded; null if the message does not say. */
-    @Nullable Boolean yes;
-
-    /** Whether it is read as the answer to an append, although a vote may look the same. */
-    boolean mayBeVote;
-
-    /** The ID of a request, and the ID that an answer names; "" if there is none. */
-    String id = "";
-
-    String repliesTo = "";
-
-    /**
-     * The program's IDs of the sender and of the receiver; "" if the message does not name them.
-     */
-    String senderId = "";
-
-    String receiverId = "";
-
-    /** Whether a field or the type is named after snapshots. */
-    boolean mentionsSnapshot;
-
-    /** Whether it has a field of data, in which entries may hide. */
-    boolean hasData;
-
-    /** The program's word for each field of Raft that it has. */
-    final Map<Name, String> spellings = new EnumMap<>(Name.class);
-
-    @Nullable Gist gist;
-
-    /** What a fault may have waited for in it. */
-    final Set<Cue> cues = EnumSet.noneOf(Cue.class);
-
-    /** The plain values whose meaning the lab does not know, by path. */
-    final Map<String, JsonNode> unexplained = new HashMap<>();
+    private String bodyText = "";
 
     /**
      * @param life the earliest life of the sender in which it can have written the message
@@ -135,6 +78,44 @@ public final class Said {
         this.millis = millis;
     }
 
+    Said(ObservedNode from, ObservedNode to, Message message, long millis) {
+        this(from, to, from.life, "", message.body(), millis);
+        this.line = message.line();
+    }
+
+    /** Returns a copy that the rules have not seen. */
+    Said with(JsonNode newBody, @Nullable Said newRequest) {
+        Said copy = new Said(from, to, life, label, newBody, millis);
+        copy.request = newRequest;
+        copy.isAnswer = isAnswer;
+        copy.onlyFollows = onlyFollows;
+        copy.lifeWhenSeen = lifeWhenSeen;
+        copy.compactable = compactable;
+        return copy;
+    }
+
+    /** Returns a text from which {@link #bodyOf} restores the body. */
+    String line() {
+        return !line.isEmpty()
+                ? line
+                : body.isMissingNode() ? "{}" : "{\"body\":" + bodyText() + "}";
+    }
+
+    static JsonNode bodyOf(String line) {
+        try {
+            return Message.JSON.readTree(line).path("body");
+        } catch (JacksonException e) {
+            return MissingNode.getInstance(); // Other encodings allow longer names and numbers.
+        }
+    }
+
+    private String bodyText() {
+        if (bodyText.isEmpty()) {
+            bodyText = body.isMissingNode() ? "{}" : body.toString();
+        }
+        return bodyText;
+    }
+
     /**
      * Notes that the transport marks this message as an answer.
      *
@@ -153,29 +134,35 @@ public final class Said {
     }
 
     public boolean isOfRaft() {
-        return kind != Kind.OTHER;
+        return rpcs.stream().anyMatch(Rpc::isOfRaft);
     }
 
     public boolean isAppend() {
-        return kind == Kind.APPEND;
+        return rpcs.stream().anyMatch(Rpc::isAppend);
     }
 
     /** Returns the paper's word for its kind, or else the program's own. */
     public String typeWord() {
-        return kind == Kind.OTHER ? label + type : kind.word;
+        Rpc first = rpcs.getFirst();
+        return first.isOfRaft() ? first.kind.word : label + first.type;
     }
 
     /** Returns what to tell a run that waits for these cues. A new leader is always told. */
     public List<Completion.Heard> heard(Set<Cue> awaited) {
-        return cues.stream()
-                .filter(cue -> cue == Cue.NEW_LEADER || awaited.contains(cue))
-                .map(cue -> new Completion.Heard(cue, from.name, to.name, term))
-                .toList();
+        List<Completion.Heard> heard = new ArrayList<>();
+        for (Rpc rpc : rpcs) {
+            for (Cue cue : rpc.cues) {
+                if (cue == Cue.NEW_LEADER || awaited.contains(cue)) {
+                    heard.add(new Completion.Heard(cue, from.name, to.name, rpc.term));
+                }
+            }
+        }
+        return heard;
     }
 
     /** Returns the message for {@link MessageLog}. A long body is shortened to a text. */
     public String json() {
-        String whole = body.isMissingNode() ? "{}" : body.toString();
+        String whole = bodyText();
         ObjectNode json =
                 Message.JSON.createObjectNode().put("src", from.name).put("dest", to.name);
         json.put("type", typeWord());
@@ -183,32 +170,15 @@ public final class Said {
             json.put("label", label);
         }
         if (whole.length() > BODY_CHARS_MAX || !whole.startsWith("{")) {
-            json.putObject("body").put("content", Quotes.of(this));
+            json.putObject("body").put("content", Quotes.of(label, body));
         } else {
             json.putRawValue("body", new RawValue(whole));
         }
         return json.toString();
     }
 
-    /** Returns what it means; null until the rules have seen it. */
-    public @Nullable Gist gist() {
-        return gist;
-    }
-
-    boolean mayBeDeposed() {
-        return heardTerm > term;
-    }
-
-    boolean isYes() {
-        return Boolean.TRUE.equals(yes);
-    }
-
-    /** Returns the index at which an append ends, or {@link #NONE}. */
-    long end() {
-        return prevIndex == NONE ? NONE : prevIndex + entryTerms.length;
-    }
-
-    boolean hasEntries() {
-        return prevIndex != NONE && entryTerms.length > 0;
+    /** Returns what each of its parts means, once the rules have seen it. */
+    public List<Gist> gists() {
+        return gists;
     }
 }

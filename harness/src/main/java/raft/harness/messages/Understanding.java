@@ -1,11 +1,13 @@
 package raft.harness.messages;
 
 import raft.harness.judge.Overheard;
+import raft.harness.judge.RuleCoverage;
+import raft.harness.judge.Suspicion;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Tells the user what the lab has understood of the messages, and drafts the missing names. */
@@ -17,10 +19,12 @@ public final class Understanding {
                     + ", which 'raft init' drafts";
 
     private final Names names;
-    private final Reading reading;
+
+    /** The reading of the newest message; a correction replaces it. */
+    private final Supplier<Reading> current;
 
     /** One message of each form, by its type and the names of its fields. */
-    private final Map<List<Object>, Said> samples = new LinkedHashMap<>();
+    private final Map<List<Object>, Rpc> samples = new LinkedHashMap<>();
 
     private long messageCount;
 
@@ -31,16 +35,17 @@ public final class Understanding {
     /** For how long all rules were on. */
     private long checkedMillis;
 
-    Understanding(Names names, Reading reading) {
+    Understanding(Names names, Supplier<Reading> current) {
         this.names = names;
-        this.reading = reading;
+        this.current = current;
     }
 
-    void see(Said said) {
+    void see(Rpc rpc) {
+        Reading reading = current.get();
         messageCount++;
         if (messageCount == 1 || (wasCalm && !reading.isCalm())) {
-            firstMillis = said.millis;
-            lastMillis = said.millis;
+            firstMillis = rpc.millis;
+            lastMillis = rpc.millis;
             checkedMillis = 0;
             wasCalm = reading.isCalm();
         }
@@ -49,26 +54,26 @@ public final class Understanding {
                 && reading.isOn(Aspect.COMMITS)
                 && reading.isOn(Aspect.COMPLETE)
                 && reading.isOn(Aspect.MEMBERS)) {
-            checkedMillis += Math.max(0, said.millis - lastMillis);
+            checkedMillis += Math.max(0, rpc.millis - lastMillis);
         }
-        lastMillis = Math.max(lastMillis, said.millis);
+        lastMillis = Math.max(lastMillis, rpc.millis);
 
-        List<Object> form = List.of(said.label, said.type, said.kind, said.body.size());
-        Said before = samples.get(form);
+        List<Object> form = List.of(rpc.label, rpc.type, rpc.kind, rpc.body.size());
+        Rpc before = samples.get(form);
         // An append with entries shows more names than a heartbeat.
         if (before == null
                 ? samples.size() < SAMPLES_MAX
-                : !isComplete() && isRicher(said, before)) {
-            samples.put(form, said);
+                : !isComplete() && isRicher(rpc, before)) {
+            samples.put(form, rpc);
         }
     }
 
-    private static boolean isRicher(Said one, Said other) {
+    private static boolean isRicher(Rpc one, Rpc other) {
         return hasList(one) && !hasList(other);
     }
 
-    private static boolean hasList(Said said) {
-        return said.body.valueStream().anyMatch(value -> value.isArray() && !value.isEmpty());
+    private static boolean hasList(Rpc rpc) {
+        return rpc.body.valueStream().anyMatch(value -> value.isArray() && !value.isEmpty());
     }
 
     private static Stream<Aspect> aspects() {
@@ -78,7 +83,7 @@ public final class Understanding {
     /** Returns whether the names of all fields are known and confirmed. */
     private boolean isComplete() {
         for (Aspect aspect : Aspect.values()) {
-            if (aspect.needsConfirmation() && !reading.isOn(aspect)) {
+            if (aspect.needsConfirmation() && !current.get().isOn(aspect)) {
                 return false;
             }
         }
@@ -92,54 +97,54 @@ public final class Understanding {
     /**
      * @param problem why data could not be decoded, or ""
      */
-    Overheard.Reading summary(List<String> encodings, String problem) {
-        boolean isDeaf = samples.values().stream().noneMatch(Said::isOfRaft) && !problem.isEmpty();
-        return new Overheard.Reading(
+    Overheard.Reading summary(
+            List<String> encodings, String problem, List<Suspicion> warnings, List<String> notes) {
+        List<RuleCoverage> rules =
+                Invariant.ALL.stream().map(one -> coverage(one, problem, warnings)).toList();
+        boolean hadAllOn =
+                warnings.isEmpty()
+                        && current.get().isOn(Aspect.CANDIDATES)
+                        && current.get().isOn(Aspect.ENTRY_TERMS);
+        return Overheard.Reading.of(
                 encodings,
                 messageCount,
-                aspects().filter(reading::isOn).map(aspect -> aspect.words).toList(),
-                isDeaf || (messageCount == 0 && reading.whyOff(Aspect.LEADERS).isEmpty())
-                        ? List.of(
-                                "any rule, because "
-                                        + (isDeaf ? problem : "the lab saw no message"))
-                        : unchecked(),
-                reading.isOn(Aspect.CANDIDATES)
-                        ? (double) checkedMillis / Math.max(1, lastMillis - firstMillis)
-                        : 0,
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of());
+                hadAllOn ? (double) checkedMillis / Math.max(1, lastMillis - firstMillis) : 0,
+                rules,
+                warnings,
+                notes,
+                messageCount == 0 ? List.of() : names.unmatched());
     }
 
-    /** Returns, for each group of rules that is off, why, and how to turn it on. */
-    private List<String> unchecked() {
-        if (!reading.isOn(Aspect.LEADERS)) {
-            String why = reading.whyOff(Aspect.LEADERS);
-            return List.of("any rule, because " + (why.isEmpty() ? UNCONFIRMED : why));
-        }
-        Map<String, List<String>> byReason = new LinkedHashMap<>();
-        for (Aspect aspect : Aspect.values()) {
-            String why = reading.whyOff(aspect);
-            if (why.isEmpty() && aspect.needsConfirmation() && !reading.isOn(aspect)) {
-                why = UNCONFIRMED;
-            }
-            if (!why.isEmpty() && aspect != Aspect.EXACT_COMMITS) {
-                byReason.computeIfAbsent(why, _ -> new ArrayList<>()).add(subject(aspect));
-            }
-        }
-        return byReason.entrySet().stream()
-                .map(one -> String.join(", ", one.getValue()) + ", because " + one.getKey())
-                .toList();
+    private RuleCoverage coverage(Invariant invariant, String problem, List<Suspicion> warnings) {
+        String rule = invariant.rule().name();
+        return warnings.stream().anyMatch(warning -> warning.rule().equals(rule))
+                ? new RuleCoverage(
+                        rule,
+                        invariant.group(),
+                        0,
+                        "the messages can be read in two ways; see the warning")
+                : new RuleCoverage(
+                        rule,
+                        invariant.group(),
+                        current.get().cases(invariant),
+                        whyOff(invariant, problem));
     }
 
-    private static String subject(Aspect aspect) {
-        return switch (aspect) {
-            case COMPLETE -> "majorities and acknowledged entries from some moment on";
-            case MEMBERS -> "majorities from some moment on";
-            case MEMORY -> "leaders from some moment on";
-            default -> aspect.words;
-        };
+    /** Returns why a rule is off, and how to turn it on; or "". */
+    private String whyOff(Invariant invariant, String problem) {
+        Reading reading = current.get();
+        if (!problem.isEmpty() && samples.values().stream().noneMatch(Rpc::isOfRaft)) {
+            return problem;
+        }
+        for (Aspect need : invariant.needs()) {
+            if (!reading.whyOff(need).isEmpty()) {
+                return reading.whyOff(need);
+            }
+            if (!reading.isOn(need)) {
+                return messageCount == 0 ? "the lab saw no message" : UNCONFIRMED;
+            }
+        }
+        return "";
     }
 
     /**
@@ -154,9 +159,9 @@ public final class Understanding {
         text.append(
                 "# What your program calls the parts of Raft's messages; see docs/messages.md.\n");
         text.append("# The lab saw these messages:\n");
-        for (Said said : samples.values()) {
-            String kind = said.kind == Kind.OTHER ? "not understood" : said.kind.word;
-            text.append("#   (").append(kind).append(") ").append(Quotes.of(said)).append('\n');
+        for (Rpc rpc : samples.values()) {
+            String kind = rpc.kind == Kind.OTHER ? "not understood" : rpc.kind.word;
+            text.append("#   (").append(kind).append(") ").append(Quotes.of(rpc)).append('\n');
         }
         names.text()
                 .lines()
@@ -165,8 +170,9 @@ public final class Understanding {
         text.append("\n# Complete the lines that your program needs, and remove their '#'.\n");
         NameGuesses guesses = new NameGuesses(samples.values());
         aspects()
-                .filter(aspect -> !reading.isOn(aspect))
+                .filter(aspect -> !current.get().isOn(aspect))
                 .flatMap(aspect -> aspect.names.stream())
+                .distinct()
                 .filter(word -> !guesses.isFound(word))
                 .forEach(
                         word ->

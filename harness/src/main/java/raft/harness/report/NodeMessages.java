@@ -93,12 +93,15 @@ final class NodeMessages {
     }
 
     private static void add(JsonNode entry, long aheadMicros, NearFailure<Sent> kept) {
+        add(entry, entry.path("raft"), aheadMicros, kept);
+        entry.path("moreRaft").forEach(part -> add(entry, part, aheadMicros, kept));
+    }
+
+    private static void add(
+            JsonNode entry, JsonNode read, long aheadMicros, NearFailure<Sent> kept) {
         JsonNode message = entry.path("message");
         JsonNode body = message.path("body");
-        Gist gist =
-                entry.has("raft")
-                        ? JsonMapper.shared().treeToValue(entry.get("raft"), Gist.class)
-                        : null;
+        Gist gist = read.isMissingNode() ? null : JsonMapper.shared().treeToValue(read, Gist.class);
         long sent = micros(entry.path("sent"));
         long micros = sent - aheadMicros;
         for (long took : tookMicros(entry.path("arrives"), sent)) {

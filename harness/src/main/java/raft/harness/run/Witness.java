@@ -81,6 +81,7 @@ public final class Witness implements AutoCloseable {
         Overheard.Source listening = cluster instanceof Overheard.Source source ? source : null;
         Overheard overheard = listening == null ? null : listening.overheard();
         if (checked != null) {
+            checked.conclude();
             found.addAll(checked.brokenRules());
         } else {
             found.addAll(overheard == null ? List.of() : overheard.broken());

@@ -88,6 +88,7 @@ public final class SimRun {
                             line -> {},
                             () -> !cluster.brokenRules().isEmpty());
             RunRecord record = interpreter.run();
+            cluster.conclude();
             boolean brokenAfterwards = false;
             if (cluster.brokenRules().isEmpty()) {
                 cluster.demandLiveness();

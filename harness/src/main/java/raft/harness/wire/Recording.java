@@ -1,7 +1,5 @@
 package raft.harness.wire;
 
-import org.jspecify.annotations.Nullable;
-
 import raft.harness.cluster.Gist;
 import raft.harness.messages.MessageLog;
 import raft.harness.messages.Said;
@@ -12,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 
 /** Writes the first messages of a run to its file, in order, each as soon as its fate is known. */
 final class Recording implements Closeable {
@@ -25,12 +24,12 @@ final class Recording implements Closeable {
     static final class Line {
         private final long nanos;
         private final String text;
-        private final @Nullable Gist gist;
+        private final List<Gist> gists;
         private long[] arrivals = {};
 
-        private Line(long nanos, String text, @Nullable Gist gist) {
+        private Line(long nanos, String text, List<Gist> gists) {
             this.nanos = nanos;
-            this.gist = gist;
+            this.gists = gists;
             this.text = text;
         }
 
@@ -57,9 +56,9 @@ final class Recording implements Closeable {
             writeFirst();
         }
         if (allChars > FILE_CHARS_MAX) {
-            return new Line(nanos, "", null);
+            return new Line(nanos, "", List.of());
         }
-        Line line = new Line(nanos, said.json(), said.gist());
+        Line line = new Line(nanos, said.json(), said.gists());
         waiting.add(line);
         waitingChars += line.text.length();
         allChars += line.text.length();
@@ -69,7 +68,7 @@ final class Recording implements Closeable {
     private void writeFirst() {
         Line line = waiting.removeFirst();
         waitingChars -= line.text.length();
-        log.sent(line.nanos, line.text, line.gist, line.arrivals);
+        log.sent(line.nanos, line.text, line.gists, line.arrivals);
     }
 
     @Override

@@ -115,6 +115,13 @@ public final class Wiretap implements Eavesdropper {
     }
 
     @Override
+    public boolean mayHaveOtherVoters() {
+        synchronized (messages) {
+            return messages.mayHaveOtherVoters(nodes.values());
+        }
+    }
+
+    @Override
     public void listen(Map<String, String> addresses, Shells shells, String program) {
         meet(addresses);
         for (ObservedNode node : nodes.values()) {

@@ -35,7 +35,7 @@ final class HardSituationsTest {
 
     private Message send(ObservedNode from, ObservedNode to, String fields) {
         Message message = message(from.name, to.name, fields);
-        var _ = observer.check(from, to, message, 0);
+        observer.check(from, to, message, 0);
         observer.sent(from, to, message, from.termAsLeader());
         return message;
     }

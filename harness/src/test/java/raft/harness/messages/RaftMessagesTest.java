@@ -49,8 +49,9 @@ class RaftMessagesTest {
 
     @Test
     void theCalmClusterTurnsAllRulesOn() {
-        assertThat(scene.reading())
-                .endsWith("checked one leader per term, votes, logs, candidates' logs, commits");
+        assertThat(scene.summary().unchecked()).isEmpty();
+        assertThat(scene.summary().checked())
+                .containsExactly("one leader per term", "votes", "logs", "commits");
         assertBroken();
     }
 
@@ -451,7 +452,7 @@ one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted
         scene.append(2, 4, 2, 3, 1, 2, 5);
 
         assertBroken();
-        assertThat(scene.reading()).endsWith("commits");
+        assertThat(scene.summary().unchecked()).isEmpty();
     }
 
     @Test

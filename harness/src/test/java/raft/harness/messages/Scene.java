@@ -1,6 +1,7 @@
 package raft.harness.messages;
 
 import raft.harness.judge.Judgment;
+import raft.harness.judge.Overheard;
 import raft.harness.judge.RaftRules;
 import raft.harness.program.Message;
 
@@ -8,11 +9,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Five nodes whose messages a test makes up. Nodes are numbered from 1. */
 @SuppressWarnings("AnnotateFormatMethod")
 final class Scene {
+    /** A scene is too short for the program to refute other readings. */
+    private static final String SETTLED =
+            "learners = none\nassume = majorities, plain-messages\nignore = msg_id, in_reply_to";
+
     final RaftMessages messages;
     private final List<ObservedNode> nodes =
             IntStream.range(0, 5)
@@ -30,7 +36,7 @@ final class Scene {
 
     /** Returns a cluster in which n1 leads term 1, and all nodes have committed three entries. */
     static Scene calm(boolean rejectsOnlyMismatches) {
-        Scene scene = new Scene("", rejectsOnlyMismatches);
+        Scene scene = new Scene(SETTLED, rejectsOnlyMismatches);
         scene.beginCalmly();
         scene.messages.endCalm();
         return scene;
@@ -93,6 +99,10 @@ final class Scene {
         return answer;
     }
 
+    static Rpc read(Said said) {
+        return said.rpcs.getFirst();
+    }
+
     Said ask(int candidate, int voter, int term, int lastIndex, int lastTerm) {
         return say(
                 candidate,
@@ -104,7 +114,7 @@ final class Scene {
     }
 
     void grant(Said request) {
-        deliver(answer(request, "{'term':%d,'voteGranted':true}", request.term));
+        deliver(answer(request, "{'term':%d,'voteGranted':true}", read(request).term));
     }
 
     void elect(int candidate, int term, int lastIndex, int lastTerm, int... voters) {
@@ -133,11 +143,11 @@ final class Scene {
     }
 
     void accept(Said append) {
-        deliver(answer(append, "{'term':%d,'success':true}", append.term));
+        deliver(answer(append, "{'term':%d,'success':true}", read(append).term));
     }
 
     void reject(Said append) {
-        deliver(answer(append, "{'term':%d,'success':false}", append.term));
+        deliver(answer(append, "{'term':%d,'success':false}", read(append).term));
     }
 
     /** Returns the first line of each finding. */
@@ -148,7 +158,18 @@ final class Scene {
                 .toList();
     }
 
+    Overheard.Reading summary() {
+        return messages.overheard(List.of(), "").reading();
+    }
+
     String reading() {
-        return messages.overheard(List.of(), "").reading().words();
+        return summary().words();
+    }
+
+    /** Returns all lines of the warnings. */
+    String warnings() {
+        return summary().warnings().stream()
+                .flatMap(warning -> warning.lines().stream())
+                .collect(Collectors.joining("\n"));
     }
 }

@@ -34,7 +34,7 @@ class UnderstandingTest {
                 "OTHER | {'type':7,'term':2,'lastLogIndex':0,'prevLogIndex':0,'success':false}",
             })
     void usualNamesAreKnownInAnySpelling(Kind kind, String body) {
-        Said said = scene.say(1, 2, body);
+        Rpc said = Scene.read(scene.say(1, 2, body));
 
         assertThat(said.kind).isEqualTo(kind);
         assertThat(said.term).isEqualTo(2);
@@ -53,11 +53,12 @@ class UnderstandingTest {
                         """,
                         false);
 
-        Said request = named.say(1, 2, "{'epoch':3,'last':[2,8]}");
+        Rpc request = Scene.read(named.say(1, 2, "{'epoch':3,'last':[2,8]}"));
         assertThat(List.of(request.term, request.lastTerm, request.lastIndex))
                 .containsExactly(3L, 2L, 7L);
-        assertThat(named.say(2, 1, "{'type':'aye','epoch':3}").isYes()).isTrue();
-        assertThat(named.say(2, 1, "{'type':'heartbeat','epoch':3}").kind).isEqualTo(Kind.OTHER);
+        assertThat(Scene.read(named.say(2, 1, "{'type':'aye','epoch':3}")).isYes()).isTrue();
+        assertThat(Scene.read(named.say(2, 1, "{'type':'heartbeat','epoch':3}")).kind)
+                .isEqualTo(Kind.OTHER);
     }
 
     @ParameterizedTest
@@ -113,8 +114,8 @@ class UnderstandingTest {
     void anUnexplainedFlagTurnsTheVotesOffUntilTheUserExplainsIt() {
         voteTwiceWith(scene, "'trial':true");
         assertThat(scene.broken()).isEmpty();
-        assertThat(scene.reading())
-                .contains("may mean a pre-vote; if it does not, write 'ignore = trial'");
+        assertThat(scene.warnings())
+                .contains("may be a pre-vote. If not, write 'ignore = trial'", "trial: true}");
 
         Scene told = new Scene("ignore = trial", false);
         voteTwiceWith(told, "'trial':true");
@@ -170,7 +171,7 @@ class UnderstandingTest {
             }
         }
 
-        assertThat(scene.reading()).endsWith("commits");
+        assertThat(scene.summary().unchecked()).isEmpty();
         assertThat(scene.broken()).isEmpty();
     }
 

@@ -129,6 +129,16 @@ public record Recorded(
         }
 
         @Override
+        public void conclude() {
+            inner.conclude();
+        }
+
+        @Override
+        public boolean mayHaveOtherVoters() {
+            return inner.mayHaveOtherVoters();
+        }
+
+        @Override
         public void demandLiveness() throws InterruptedException {
             endNanos = inner.nowNanos();
             endDigest = inner.digest();
