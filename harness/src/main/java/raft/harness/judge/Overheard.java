@@ -2,9 +2,7 @@ package raft.harness.judge;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 
@@ -85,20 +83,13 @@ public record Overheard(
 
         /** Returns one line for the user. */
         public String words() {
-            List<String> parts = new ArrayList<>();
-            if (count > 0) {
-                String how = encodings.isEmpty() ? "" : " (" + String.join(", ", encodings) + ")";
-                parts.add(String.format(Locale.ROOT, "read %,d%s", count, how));
-            }
-            if (!checked.isEmpty()) {
-                parts.add("checked " + String.join(", ", checked));
-            }
-            List<String> idle = new CoverageClaims(rules).withoutCases();
-            if (!idle.isEmpty()) {
-                parts.add("no case arose for " + String.join(", ", idle));
-            }
-            unchecked.forEach(reason -> parts.add("did not check " + reason));
-            return "Messages between nodes: " + String.join("; ", parts);
+            return CoverageText.summary(
+                    encodings, count, checked, unchecked, new CoverageClaims(rules));
+        }
+
+        /** Returns {@link #words}, then the notes and warnings. Details are indented. */
+        public List<String> lines() {
+            return CoverageText.lines(words(), warnings, notes, unusedNames);
         }
     }
 }

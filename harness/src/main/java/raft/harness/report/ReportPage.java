@@ -10,6 +10,7 @@ import raft.checker.history.TxnStep;
 import raft.checker.history.Value;
 import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
+import raft.harness.judge.Overheard;
 import raft.harness.why.Diagnosis;
 import raft.harness.why.Failure;
 import raft.harness.why.FaultSpan;
@@ -320,6 +321,10 @@ public final class ReportPage {
             out.append("<h3 class=\"part\">Other findings</h3>");
         }
         list(out, more);
+        Overheard.Reading messages = RunFiles.messages(run.results());
+        if (messages != null && run.results().path("operations").asLong(0) > 0) {
+            out.append(MessagesPart.of(messages.lines()));
+        }
         return out.toString();
     }
 

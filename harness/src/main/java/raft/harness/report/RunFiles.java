@@ -7,8 +7,10 @@ import raft.harness.earlier.OlderResults;
 import raft.harness.files.FileFormat;
 import raft.harness.files.NewerFormatException;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.Overheard;
 
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -158,6 +160,22 @@ public final class RunFiles {
         return Stream.concat(results.path("reasons").valueStream(), failedGates)
                 .map(words -> words.asString(""))
                 .toList();
+    }
+
+    /** Returns {@link Results#messages}, or null if that field is missing or damaged. */
+    public static Overheard.@Nullable Reading messages(JsonNode results) {
+        JsonNode messages = results.path("messages");
+        if (!Stream.of("encodings", "checked", "unchecked").allMatch(messages::hasNonNull)) {
+            return null;
+        }
+        try {
+            return JsonMapper.shared()
+                    .readerFor(Overheard.Reading.class)
+                    .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                    .readValue(messages);
+        } catch (JacksonException e) {
+            return null;
+        }
     }
 
     /** Returns whether the run has a verdict. */

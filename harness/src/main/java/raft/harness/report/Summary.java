@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A run's results as text for a terminal of at least 80 columns. */
@@ -20,13 +21,15 @@ public final class Summary {
      * command to repeat the run.
      */
     public static List<String> lines(Results results) {
-        return lines(results, List.of());
+        return lines(results, List.of(), UnaryOperator.identity());
     }
 
     /**
      * @param diagnosis the lines that explain a violation, in place of the judges' own words
+     * @param wrap fits the lines about the messages between nodes to the terminal
      */
-    public static List<String> lines(Results results, List<String> diagnosis) {
+    public static List<String> lines(
+            Results results, List<String> diagnosis, UnaryOperator<List<String>> wrap) {
         List<String> lines = new ArrayList<>();
         if (results.operations() > 0) {
             addWhatHappened(results, lines);
@@ -37,7 +40,8 @@ public final class Summary {
                     .forEach(gate -> lines.add("  NOT ENOUGH: " + gate.words()));
         }
         if (results.messages() != null && results.operations() > 0) {
-            lines.add("  " + results.messages().words());
+            List<String> indented = results.messages().lines().stream().map("  "::concat).toList();
+            lines.addAll(wrap.apply(indented));
         }
         results.warnings().forEach(warning -> lines.add("  WARNING: " + warning));
         if (!results.selfTest().isEmpty()) {

@@ -215,7 +215,8 @@ public final class Campaign {
                                 List.of(),
                                 null,
                                 List.of(),
-                                false);
+                                false,
+                                null);
             }
             note(seed, result);
         }

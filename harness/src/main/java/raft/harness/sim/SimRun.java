@@ -13,6 +13,7 @@ import raft.harness.judge.Evidence;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
+import raft.harness.judge.Overheard;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.Scenario;
 import raft.harness.run.Interpreter;
@@ -44,6 +45,8 @@ public final class SimRun {
      * @param coverage the situations that the run reached; null if the simulator itself failed
      * @param faults what the planned faults did
      * @param afterRun whether a safety rule broke only during the final liveness check
+     * @param messages what the lab understood of the messages between nodes; null if it did not
+     *     need to read them
      */
     public record Result(
             Judgment judgment,
@@ -54,7 +57,8 @@ public final class SimRun {
             List<HistoryEvent> history,
             @Nullable Coverage coverage,
             List<RunRecord.FaultRecord> faults,
-            boolean afterRun) {
+            boolean afterRun,
+            Overheard.@Nullable Reading messages) {
         public boolean failed() {
             return judgment.isViolation();
         }
@@ -135,6 +139,8 @@ public final class SimRun {
                                         history(scenario, events), record, cluster.brokenRules()))
                         .verdict();
         boolean unsafe = cluster.brokenRules().contains(verdict) && !verdict.rule().isLiveness();
+        Overheard overheard =
+                cluster instanceof Overheard.Source source ? source.overheard() : null;
         return new Result(
                 verdict,
                 cluster.digest(),
@@ -144,7 +150,8 @@ public final class SimRun {
                 events,
                 coverage,
                 record.faults(),
-                brokenAfterwards && unsafe);
+                brokenAfterwards && unsafe,
+                overheard == null ? null : overheard.reading());
     }
 
     /** Checks what the clients of a run saw. */

@@ -11,6 +11,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryWriter;
 import raft.checker.history.Value;
+import raft.harness.judge.Readings;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -303,5 +304,29 @@ final class ReportPageTest {
         Path part = folder.resolve("part.html");
         ReportPage.write(folder, part, 4_000_000, 7_000_000);
         assertThat(data(Files.readString(part)).path("ops").path("t").size()).isEqualTo(1);
+    }
+
+    private String pageWithMessages(String messages) throws IOException {
+        history();
+        Files.writeString(
+                folder.resolve("results.json"),
+                "{\"verdict\":\"valid\",\"operations\":3,\"messages\":" + messages + "}");
+        return page();
+    }
+
+    @Test
+    void warningsNotesAndUnusedNamesAreShown() throws IOException {
+        String messages = JsonMapper.shared().writeValueAsString(Readings.warning("<vote>"));
+
+        assertThat(pageWithMessages(messages))
+                .contains("n1 voted twice", "&lt;vote&gt;", "Indexes start at 0.", "line 2: term");
+    }
+
+    @Test
+    void olderOrDamagedReadingsStillOpen() throws IOException {
+        String older = "{\"encodings\":[],\"count\":7,\"checked\":[\"votes\"],\"unchecked\":[]}";
+
+        assertThat(pageWithMessages(older)).contains("read 7; checked votes");
+        assertThat(pageWithMessages(older.replace("7", "[]"))).contains("All 3 operations");
     }
 }

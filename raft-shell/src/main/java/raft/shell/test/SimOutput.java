@@ -3,6 +3,7 @@ package raft.shell.test;
 import raft.shell.view.TextLines;
 
 import java.io.PrintWriter;
+import java.util.List;
 
 /** Prints each line at once, because a simulation may run for a long time until the next one. */
 public final class SimOutput {
@@ -22,5 +23,11 @@ public final class SimOutput {
                             Integer.getInteger("raft.terminal.columns", Integer.MAX_VALUE))
                     .forEach(line -> print(out, line));
         }
+    }
+
+    /** Prints lines that may be indented, wrapped to the terminal or else to 80 columns. */
+    static void printWrapped(PrintWriter out, List<String> lines) {
+        TextLines.wrapEach(lines, Integer.getInteger("raft.terminal.columns", 80))
+                .forEach(line -> print(out, line));
     }
 }

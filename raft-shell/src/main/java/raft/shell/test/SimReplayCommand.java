@@ -142,6 +142,9 @@ public class SimReplayCommand implements Callable<Integer> {
 
     private int verdict(
             PrintWriter out, Original original, Reproduction found, SimRun.Result result) {
+        if (result.messages() != null) {
+            SimOutput.printWrapped(out, result.messages().lines());
+        }
         Outcome outcome = found.outcome(result.judgment().outcome());
         SimOutput.print(
                 out,

@@ -61,16 +61,14 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
             printJson(results, stormCount + (program == null ? 0 : program.searchedSeeds()));
         } else {
             Explained explained = explained(results, command.getErr());
-            int width =
-                    session == null
-                            ? Integer.getInteger("raft.terminal.columns", 80)
-                            : session.columns();
+            int width = columns();
             Summary.lines(
                             results,
                             explained == null
                                     ? List.of()
                                     : ExplanationView.brief(
-                                            explained, !Summary.tells(results, explained), width))
+                                            explained, !Summary.tells(results, explained), width),
+                            lines -> TextLines.wrapEach(lines, width))
                     .forEach(line -> say(out, line));
             ProgramAdvice advice =
                     program == null ? null : new ProgramAdvice(program.tested, test.settings);
@@ -130,6 +128,12 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         }
     }
 
+    private int columns() {
+        return session == null
+                ? Integer.getInteger("raft.terminal.columns", 80)
+                : session.columns();
+    }
+
     private static boolean isOfUser(Subject subject) {
         return !subject.choice().isOwnNode() && subject.choice().system() == null;
     }
@@ -162,8 +166,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         if (session == null || !terminal || line.contains("/")) {
             to.println(line);
         } else {
-            String indent = line.substring(0, line.length() - line.stripLeading().length());
-            TextLines.wrap(indent, line, session.columns()).forEach(to::println);
+            TextLines.wrapEach(List.of(line), columns()).forEach(to::println);
         }
         to.flush();
     }

@@ -59,6 +59,16 @@ public final class TextLines {
         return lines;
     }
 
+    /** Breaks each line between words, and keeps its indent. */
+    public static List<String> wrapEach(List<String> lines, int width) {
+        List<String> wrapped = new ArrayList<>();
+        for (String line : lines) {
+            String indent = line.substring(0, line.length() - line.stripLeading().length());
+            wrapped.addAll(wrap(indent, line, width));
+        }
+        return wrapped;
+    }
+
     /** Puts a text beside a label. Further lines are aligned with the text. */
     public static List<String> beside(String label, String text, int width) {
         List<String> lines = new ArrayList<>(wrap("", text, width - label.length()));
