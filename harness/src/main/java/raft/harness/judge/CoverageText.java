@@ -22,6 +22,7 @@ final class CoverageText {
         if (!checked.isEmpty()) {
             parts.add("checked " + String.join(", ", checked));
         }
+        claims.partlyChecked().forEach(claim -> parts.add("checked " + claim));
         List<String> idle = claims.withoutCases();
         if (!idle.isEmpty()) {
             parts.add("no case arose for " + String.join(", ", idle));

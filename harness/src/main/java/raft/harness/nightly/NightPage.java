@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Outcome;
 import raft.harness.report.Html;
+import raft.harness.report.MessagesPart;
 import raft.harness.report.Page;
 
 import tools.jackson.core.JacksonException;
@@ -104,6 +105,7 @@ public final class NightPage {
             notice(summary.advice());
         }
         failures();
+        body.append(MessagesPart.of(summary.messageLines()));
         matrix(options.cells());
         undecided();
         cards();

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.files.ShellWords;
+import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.report.ShortPath;
 
@@ -33,6 +34,8 @@ import java.util.List;
  * @param repeat the exact command that repeats the test
  * @param explain the command that explains the verdict
  * @param searchedSeeds number of short simulated runs that came before the test
+ * @param messageTotals what the messages of those runs and of the test have shown; null if the lab
+ *     read none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NightRun(
@@ -56,7 +59,8 @@ public record NightRun(
         boolean known,
         String repeat,
         String explain,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) long searchedSeeds) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) long searchedSeeds,
+        @Nullable CoverageTotals messageTotals) {
     public NightRun {
         reasons = List.copyOf(reasons);
     }
@@ -120,7 +124,8 @@ public record NightRun(
                 isKnown,
                 repeat,
                 newExplain,
-                searchedSeeds);
+                searchedSeeds,
+                messageTotals);
     }
 
     /** Returns the failure that this test found, or null. For a canary, it is always null. */

@@ -1,5 +1,10 @@
 package raft.harness.nightly;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
@@ -45,6 +50,7 @@ import java.util.stream.Stream;
  * @param missing if the night was split into shards, the shards whose results are missing or
  *     incomplete
  * @param problems what went wrong with the testing itself, for example a missed canary
+ * @param messageTotals what the messages between nodes have shown; null if the lab read none
  */
 public record NightSummary(
         String verdict,
@@ -68,7 +74,8 @@ public record NightSummary(
         Map<String, Double> throughput,
         Map<String, Double> unavailableMillis,
         List<Shard> missing,
-        List<String> problems) {
+        List<String> problems,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoverageTotals messageTotals) {
     public NightSummary {
         // Summaries of older versions do not have this field.
         missing = Objects.requireNonNullElse(missing, List.of());
@@ -125,7 +132,12 @@ public record NightSummary(
                 medians(tests, true),
                 medians(tests, false),
                 List.copyOf(missing),
-                List.copyOf(problems));
+                List.copyOf(problems),
+                tests.stream()
+                        .map(NightRun::messageTotals)
+                        .filter(Objects::nonNull)
+                        .reduce(CoverageTotals.NONE, CoverageTotals::plus)
+                        .orNull());
     }
 
     /** A night that tested less than half of the matrix is not enough evidence. */
@@ -144,6 +156,11 @@ public record NightSummary(
                 newFailures == 1 ? "" : "s",
                 knownFailures,
                 source.isEmpty() ? "" : "; " + source);
+    }
+
+    /** Returns what the messages between nodes have shown in all tests. */
+    public List<String> messageLines() {
+        return messageTotals == null ? List.of() : messageTotals.lines();
     }
 
     /** Returns what the user should do to get a better result, or "". */

@@ -3,6 +3,7 @@ package raft.harness.nightly;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.files.ShellWords;
+import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.report.RunFiles;
 
@@ -80,7 +81,8 @@ record PlannedTest(
                 reasons,
                 repeat,
                 NightRun.explain("", log),
-                0);
+                0,
+                null);
     }
 
     /**
@@ -96,6 +98,7 @@ record PlannedTest(
         }
         double seconds = results.path("seconds").asDouble(0);
         JsonNode explanation = results.path("explanation");
+        JsonNode messages = results.path(CoverageTotals.FIELD);
         String run = results.path("run").asString("");
         return ended(
                 results.path("verdict").asString(""),
@@ -109,7 +112,10 @@ record PlannedTest(
                 RunFiles.objections(results),
                 results.path("repeat").asString(repeat),
                 NightRun.explain(run, log),
-                results.path("searchedSeeds").asLong(0));
+                results.path("searchedSeeds").asLong(0),
+                messages.isObject()
+                        ? NightFolder.JSON.treeToValue(messages, CoverageTotals.class)
+                        : null);
     }
 
     private NightRun ended(
@@ -124,7 +130,8 @@ record PlannedTest(
             List<String> reasons,
             String repeat,
             String explain,
-            long searchedSeeds) {
+            long searchedSeeds,
+            @Nullable CoverageTotals messageTotals) {
         Finding failure = Finding.of(name, Outcome.of(verdict), explanation);
         return new NightRun(
                 verdict,
@@ -147,6 +154,7 @@ record PlannedTest(
                 failure != null && earlier.contains(failure),
                 repeat,
                 explain,
-                searchedSeeds);
+                searchedSeeds,
+                messageTotals);
     }
 }

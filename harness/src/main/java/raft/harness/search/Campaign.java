@@ -3,6 +3,7 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.coverage.Coverage;
+import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
@@ -56,6 +57,7 @@ public final class Campaign {
     private final List<Long> unknownSeeds = new ArrayList<>();
     private double simulatedSeconds;
     private @Nullable Coverage coverage;
+    private CoverageTotals messages = CoverageTotals.NONE;
 
     /** Receives each failure when it is found, one at a time. */
     @FunctionalInterface
@@ -77,7 +79,8 @@ public final class Campaign {
             double simulatedSeconds,
             double seconds,
             long heapBytes,
-            @Nullable Coverage coverage) {
+            @Nullable Coverage coverage,
+            CoverageTotals messages) {
         /** Returns the totals of two shards of the same search, which ran at the same time. */
         Totals plus(Totals other) {
             Coverage all = coverage == null ? other.coverage : coverage;
@@ -95,7 +98,8 @@ public final class Campaign {
                     simulatedSeconds + other.simulatedSeconds,
                     Math.max(seconds, other.seconds),
                     Math.max(heapBytes, other.heapBytes),
-                    all);
+                    all,
+                    messages.plus(other.messages));
         }
 
         /** Returns what was found, as one line. */
@@ -225,6 +229,7 @@ public final class Campaign {
     private synchronized void note(long seed, SimRun.Result result) {
         seedCount++;
         simulatedSeconds += result.simulatedNanos() / 1e9;
+        messages = messages.plus(CoverageTotals.of(result.messages()));
         Coverage reached = result.coverage();
         if (reached != null) {
             Coverage all = coverage == null ? reached.empty() : coverage;
@@ -280,7 +285,8 @@ public final class Campaign {
                 simulatedSeconds,
                 (System.nanoTime() - startNanos) / 1e9,
                 heapBytes(),
-                coverage);
+                coverage,
+                messages);
     }
 
     /**

@@ -8,6 +8,7 @@ import raft.harness.coverage.Coverage;
 import raft.harness.files.FileFormat;
 import raft.harness.files.NewerFormatException;
 import raft.harness.files.UserJson;
+import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
@@ -405,6 +406,9 @@ public final class CampaignFolder {
         document.put("simulatedSeconds", totals.simulatedSeconds());
         document.put("seconds", totals.seconds());
         document.put("heapBytes", totals.heapBytes());
+        if (totals.messages().orNull() != null) {
+            document.put(CoverageTotals.FIELD, totals.messages());
+        }
         Files.writeString(
                 path.resolve("campaign.json"),
                 PRETTY.writeValueAsString(FileFormat.SEARCH.stamped(document)) + "\n");
@@ -439,7 +443,10 @@ public final class CampaignFolder {
                 document.path("simulatedSeconds").asDouble(),
                 document.path("seconds").asDouble(),
                 document.path("heapBytes").asLong(),
-                coverage.has("roles") ? Coverage.of(coverage) : null);
+                coverage.has("roles") ? Coverage.of(coverage) : null,
+                document.hasNonNull(CoverageTotals.FIELD)
+                        ? JSON.treeToValue(document.get(CoverageTotals.FIELD), CoverageTotals.class)
+                        : CoverageTotals.NONE);
     }
 
     private JsonNode document(String name, FileFormat format) throws IOException {

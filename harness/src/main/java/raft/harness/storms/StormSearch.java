@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.AimedStorm;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
+import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Haste;
 import raft.harness.plan.Load;
@@ -88,7 +89,8 @@ public final class StormSearch {
             double nodeSeconds,
             double seconds,
             Set<Promise> waived,
-            Set<Finding.Kind> unconfirmed) {}
+            Set<Finding.Kind> unconfirmed,
+            CoverageTotals messages) {}
 
     private record Storm(Styles.Style style, Strain strain) {}
 
@@ -111,7 +113,7 @@ public final class StormSearch {
 
     private final Asked asked;
     private final Trials trials;
-    private final Trials.Runner runner;
+    private final CoverageCounter runner;
     private final List<Confirmation> confirmations = new ArrayList<>();
     private final Observer observer;
     private final long startNanos = System.nanoTime();
@@ -142,8 +144,9 @@ public final class StormSearch {
      */
     public static Totals run(Asked asked, Trials.Runner runner, Observer observer)
             throws IOException, InterruptedException {
-        try (Trials trials = new Trials(runner)) {
-            StormSearch search = new StormSearch(asked, trials, runner, observer);
+        CoverageCounter counter = new CoverageCounter(runner);
+        try (Trials trials = new Trials(counter)) {
+            StormSearch search = new StormSearch(asked, trials, counter, observer);
             try {
                 return search.search();
             } finally {
@@ -153,7 +156,7 @@ public final class StormSearch {
     }
 
     /** Surveys the nodes. */
-    private StormSearch(Asked asked, Trials trials, Trials.Runner runner, Observer observer)
+    private StormSearch(Asked asked, Trials trials, CoverageCounter runner, Observer observer)
             throws IOException, InterruptedException {
         this.asked = asked;
         this.trials = trials;
@@ -290,7 +293,8 @@ public final class StormSearch {
                 Set.copyOf(waived),
                 unconfirmed.stream()
                         .filter(kind -> findings.stream().noneMatch(one -> one.kind() == kind))
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                runner.totals());
     }
 
     private void showProgress() {
@@ -319,6 +323,7 @@ public final class StormSearch {
         Trial trial = storm(seed(startedCount++), style);
         Strain strain = new Strain(electionMillis, throttle.hopelessWriteMillis());
         running.put(trial.seed(), new Storm(style, strain));
+        runner.expectStorm(trial);
         trials.start(trial, trial.haste().speed() > 1 ? strain : _ -> {}, strain::isTooMuch);
     }
 

@@ -7,6 +7,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Element;
 
+import raft.harness.judge.CoverageTotals;
+import raft.harness.judge.Overheard;
+import raft.harness.judge.Readings;
 import raft.harness.shards.Shard;
 
 import java.io.IOException;
@@ -100,6 +103,32 @@ final class NightTest {
                         return launched.size() >= stopAfter;
                     }
                 });
+    }
+
+    @Test
+    void nightSumsUpTheMessagesOfItsTests() throws Exception {
+        NightSummary summary =
+                run(
+                        options("", 1),
+                        (arguments, _, _) -> {
+                            Overheard.Reading reading =
+                                    arguments.contains("kill")
+                                            ? Readings.off("of a restart")
+                                            : Readings.on(1);
+                            Map<String, Object> results =
+                                    Map.of(
+                                            "verdict",
+                                            "valid",
+                                            CoverageTotals.FIELD,
+                                            CoverageTotals.of(reading));
+                            return new Night.Finished(
+                                    NightFolder.JSON.writeValueAsString(results), 0);
+                        });
+
+        assertThat(root.resolve("nightly").resolve(summary.night()).resolve("index.html"))
+                .content()
+                .contains("checked votes in only 2 of 4 runs");
+        assertThat(NightPage.summaries(root)).containsExactly(summary);
     }
 
     @Test
@@ -464,6 +493,7 @@ final class NightTest {
                 false,
                 "",
                 "",
-                0);
+                0,
+                null);
     }
 }

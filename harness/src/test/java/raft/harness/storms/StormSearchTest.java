@@ -15,6 +15,8 @@ import raft.checker.history.Value;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Promise;
+import raft.harness.judge.Overheard;
+import raft.harness.judge.Readings;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
 import raft.harness.report.Results;
@@ -299,5 +301,20 @@ final class StormSearchTest {
                                                         .withArray("reasons")
                                                         .add("n1 ended during startup")))
                 .hasMessage("n1 ended during startup");
+    }
+
+    @Test
+    void aRuleThatWasOnOnlyInTheCalmRunsIsUnchecked() throws Exception {
+        StormSearch.Totals totals =
+                search(
+                        (trial, results) -> {
+                            Overheard.Reading reading =
+                                    trial.isFirst() ? Readings.on(3) : Readings.off("of a restart");
+                            results.set("messages", JSON.valueToTree(reading));
+                        });
+
+        assertThat(totals.messages().lines().getFirst())
+                .endsWith(
+                        "read 80 (JSON); checked logs; did not check votes, because of a restart");
     }
 }

@@ -438,6 +438,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
             return;
         }
         out.println();
+        SimOutput.printWrapped(out, summary.messageLines());
         out.println(
                 Outcome.of(summary.verdict()) == Outcome.INSUFFICIENT_EVIDENCE
                         ? "NOT ENOUGH EVIDENCE"

@@ -49,7 +49,7 @@ final class ProgramTest {
     /** The chapter whose rules a run follows: the one that has failed, if any. */
     private @Nullable Integer chapter;
 
-    private long searchedSeeds;
+    private SearchTally searched = SearchTally.NONE;
 
     ProgramTest(Programs tested, ProgramTestOptions options) {
         this.tested = tested;
@@ -81,9 +81,9 @@ final class ProgramTest {
         return options.replay == null ? null : ScenarioFile.read(options.replay);
     }
 
-    /** Returns how many seeds {@link #search} has tried. */
-    long searchedSeeds() {
-        return searchedSeeds;
+    /** Returns what {@link #search} has covered. */
+    SearchTally searched() {
+        return searched;
     }
 
     /**
@@ -106,22 +106,22 @@ final class ProgramTest {
         LongFunction<Scenario> scenarios =
                 seed -> runs.scenario(seed, nodes, ProgramRuns.SEARCH_MILLIS, workload);
         TreeSet<Long> failed = new TreeSet<>();
-        searchedSeeds =
+        Campaign.Totals totals =
                 Campaign.run(
-                                runs.code(),
-                                firstSeed,
-                                Integer.MAX_VALUE,
-                                Shard.ALL,
-                                search,
-                                Runtime.getRuntime().availableProcessors(),
-                                stopped,
-                                scenarios,
-                                (seed, _) -> !failed.add(seed),
-                                _ -> {})
-                        .seedCount();
+                        runs.code(),
+                        firstSeed,
+                        Integer.MAX_VALUE,
+                        Shard.ALL,
+                        search,
+                        Runtime.getRuntime().availableProcessors(),
+                        stopped,
+                        scenarios,
+                        (seed, _) -> !failed.add(seed),
+                        _ -> {});
+        searched = new SearchTally(totals.seedCount(), totals.messages());
         out.accept(
                 "searched "
-                        + searchedSeeds
+                        + totals.seedCount()
                         + " seeds; "
                         + (failed.isEmpty()
                                 ? "none failed"

@@ -559,6 +559,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
                                                     Integer.getInteger("raft.terminal.columns", 80))
                                             .forEach(this::print));
         }
+        SimOutput.printWrapped(spec.commandLine().getOut(), totals.messages().lines());
         if (!missing.isEmpty()) {
             print(ShardFolders.words(missing));
         }

@@ -130,7 +130,8 @@ final class StormCampaign {
                         totals.nodeSeconds(),
                         totals.seconds(),
                         0,
-                        null),
+                        null,
+                        totals.messages()),
                 new TreeMap<>(
                         Map.of(
                                 "leaderChanges",

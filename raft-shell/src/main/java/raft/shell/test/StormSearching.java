@@ -192,10 +192,7 @@ final class StormSearching implements StormSearch.Observer {
                                     .collect(Collectors.joining(", "))
                             + ".");
         }
-        Results kept = totals.kept().results();
-        if (totals.findings().isEmpty() && kept.messages() != null) {
-            say(out, "", kept.messages().words());
-        }
+        SimOutput.printWrapped(out, totals.messages().lines());
         say(out, "", summary(totals));
     }
 

@@ -140,7 +140,7 @@ public final class TestCommand
     private String fromFile = "";
 
     private boolean isLastTest;
-    private long stormCount;
+    private SearchTally searched = SearchTally.NONE;
     private volatile int status = ExitStatus.FAILURE;
 
     @Override
@@ -323,15 +323,16 @@ public final class TestCommand
                                 StormSearching.WIDTH_MAX,
                                 StormSearching.SHRINKING,
                                 StormSearch.End.ANY_FINDING));
-        stormCount = totals.stormCount();
+        searched = new SearchTally(totals.stormCount(), totals.messages());
         if (totals.findings().isEmpty()) {
+            printer().tellWrapped(totals.messages().lines());
             tell(StormSearching.summary(totals));
             FileTools.deleteTree(totals.kept().folder());
             return false;
         }
         status = ExitStatus.VIOLATION;
         if (output == OutputForm.JSON) {
-            printer().printJson(totals.kept().results(), stormCount);
+            printer().printJson(totals.kept().results(), searched);
         } else {
             searching.print(totals);
         }
@@ -372,6 +373,10 @@ public final class TestCommand
                             request.asked().workload(),
                             stopped,
                             this::tell);
+            if (subject.isVirtual()) {
+                searched = program.searched();
+                printer().tellWrapped(searched.messages().lines());
+            }
             request = failed == null ? request : request.repeating(failed);
         }
         Settings settings = settings(request, nextSeed);
@@ -430,7 +435,7 @@ public final class TestCommand
                         : runBesideOthers(test, root, stop);
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
         status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
-        printer().print(test, results, status, isLastTest, stormCount);
+        printer().print(test, results, status, isLastTest, searched);
         if (status == ExitStatus.VALID && test.request.subject().isVirtual()) {
             RepeatedRun.Finding finding = judgeRepetition(test, Path.of(results.run()));
             if (!finding.note().isEmpty()) {

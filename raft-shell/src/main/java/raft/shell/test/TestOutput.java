@@ -6,6 +6,7 @@ import picocli.CommandLine;
 
 import raft.harness.faults.FaultChoice;
 import raft.harness.files.ShellWords;
+import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Hard;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Settings;
@@ -36,6 +37,10 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         say(command.getErr(), line);
     }
 
+    void tellWrapped(List<String> lines) {
+        TextLines.wrapEach(lines, columns()).forEach(this::tell);
+    }
+
     static String summary(Settings settings) {
         Path plan = settings.asked().faults().planFile();
         String faults =
@@ -52,13 +57,14 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
 
     /**
      * @param status the exit status that the run leads to
-     * @param stormCount how many storms of a search came before the run
+     * @param searched the search that came before the run
      */
-    void print(OneTest test, Results results, int status, boolean isLastTest, long stormCount) {
+    void print(
+            OneTest test, Results results, int status, boolean isLastTest, SearchTally searched) {
         PrintWriter out = command.getOut();
         ProgramTest program = test.request.program();
         if (form == OutputForm.JSON) {
-            printJson(results, stormCount + (program == null ? 0 : program.searchedSeeds()));
+            printJson(results, searched.with(results.messages()));
         } else {
             Explained explained = explained(results, command.getErr());
             int width = columns();
@@ -102,7 +108,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
             if (subject.searchesInRealTime()
                     && subject.choice().binArguments().isEmpty()
                     && isLastTest
-                    && stormCount == 0
+                    && searched.runCount() == 0
                     && test.settings.members().size() > 1
                     && results.operations() > 0
                     && test.settings.plan() == null) {
@@ -138,14 +144,19 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         return !subject.choice().isOwnNode() && subject.choice().system() == null;
     }
 
-    void printJson(Results results, long searchedCount) {
+    void printJson(Results results, SearchTally searched) {
         ObjectNode json = JsonMapper.shared().valueToTree(results);
         Explained explained = explained(results, command.getErr());
         if (explained != null) {
             json.set("diagnosis", JsonMapper.shared().valueToTree(explained.diagnosis()));
         }
-        command.getOut()
-                .println(searchedCount == 0 ? json : json.put("searchedSeeds", searchedCount));
+        if (searched.runCount() > 0) {
+            json.put("searchedSeeds", searched.runCount());
+        }
+        if (searched.messages().orNull() != null) {
+            json.set(CoverageTotals.FIELD, JsonMapper.shared().valueToTree(searched.messages()));
+        }
+        command.getOut().println(json);
         command.getOut().flush();
     }
 
