@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 public enum FileFormat {
     TEST(1),
     RESULTS(1),
-    PLAN(5),
+    PLAN(6),
     SCENARIO(5),
     SESSION(2),
     SCRIPT(1),

@@ -87,6 +87,10 @@ final class CoverageClaims {
         return names;
     }
 
+    List<String> off() {
+        return names(one -> !isOn(one));
+    }
+
     /** Returns what was on, but had nothing to judge. */
     List<String> withoutCases() {
         return names(one -> isOn(one) && one.cases() == 0);

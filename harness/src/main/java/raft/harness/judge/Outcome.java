@@ -1,5 +1,6 @@
 package raft.harness.judge;
 
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +39,13 @@ public enum Outcome {
     /** Returns the name that is printed and written to results. */
     public String label() {
         return label;
+    }
+
+    /** Returns the verdict as the start of a line on the terminal. */
+    public String heading() {
+        return this == INSUFFICIENT_EVIDENCE
+                ? "NOT ENOUGH EVIDENCE"
+                : label.toUpperCase(Locale.ROOT);
     }
 
     public int exitStatus() {

@@ -87,6 +87,11 @@ public record Overheard(
                     encodings, count, checked, unchecked, new CoverageClaims(rules));
         }
 
+        /** Returns the names of the rules, or of whole groups, that were not on until the end. */
+        public List<String> rulesOff() {
+            return new CoverageClaims(rules).off();
+        }
+
         /** Returns {@link #words}, then the notes and warnings. Details are indented. */
         public List<String> lines() {
             return CoverageText.lines(words(), warnings, notes, unusedNames);

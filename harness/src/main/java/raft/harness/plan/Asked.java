@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
+import raft.harness.judge.SavedFinding;
 import raft.harness.workload.DataType;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
@@ -60,6 +61,7 @@ public record Asked(
      * @param plan the faults to repeat
      * @param planFile where the user keeps that plan
      * @param ofEarlierRelease see {@link Asked#inEarlierRelease}
+     * @param finding the violation that the plan once showed
      */
     public record Faults(
             @Nullable String names,
@@ -67,7 +69,8 @@ public record Asked(
             @Nullable Duration interval,
             @Nullable FaultPlan plan,
             @Nullable Path planFile,
-            boolean ofEarlierRelease) {}
+            boolean ofEarlierRelease,
+            @Nullable SavedFinding finding) {}
 
     /**
      * Returns the workload as far as it is known before the subject is: perhaps without options.
@@ -100,7 +103,20 @@ public record Asked(
                         faults.interval,
                         plan,
                         file,
-                        faults.ofEarlierRelease));
+                        faults.ofEarlierRelease,
+                        faults.finding));
+    }
+
+    public Asked withFinding(@Nullable SavedFinding finding) {
+        return with(
+                new Faults(
+                        faults.names,
+                        faults.length,
+                        faults.interval,
+                        faults.plan,
+                        faults.planFile,
+                        faults.ofEarlierRelease,
+                        finding));
     }
 
     /**
@@ -115,7 +131,8 @@ public record Asked(
                         faults.interval,
                         faults.plan,
                         faults.planFile,
-                        true));
+                        true,
+                        faults.finding));
     }
 
     private Asked with(Faults other) {

@@ -11,6 +11,7 @@ import raft.harness.faults.Trigger;
 import raft.harness.files.FileFormat;
 import raft.harness.files.UserJson;
 import raft.harness.judge.RunRecord;
+import raft.harness.judge.SavedFinding;
 
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -40,13 +41,30 @@ public final class PlanFile {
             int schema,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean storm,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long electionMillis,
-            List<PlannedFault.Line> faults) {}
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String brokenRule,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean staleRead,
+            List<PlannedFault.Line> faults) {
+        private @Nullable SavedFinding finding() {
+            return brokenRule == null
+                    ? null
+                    : new SavedFinding(brokenRule, Boolean.TRUE.equals(staleRead));
+        }
+    }
+
+    /** A plan, and the violation that it once showed, if its file names one. */
+    public record Content(FaultPlan plan, @Nullable SavedFinding finding) {}
 
     /**
      * Returns the content of plan.json. If the record of a run is given, the content also says
      * which action each fault took in that run.
      */
     public static Document document(FaultPlan plan, @Nullable RunRecord record) {
+        return document(plan, record, null);
+    }
+
+    /** Returns the content of plan.json for a plan that may have shown a violation. */
+    public static Document document(
+            FaultPlan plan, @Nullable RunRecord record, @Nullable SavedFinding finding) {
         Map<Long, FaultAction> resolved = new HashMap<>();
         if (record != null) {
             record.faults()
@@ -56,6 +74,8 @@ public final class PlanFile {
                 SCHEMA,
                 stormField(plan),
                 electionField(plan),
+                finding == null ? null : finding.rule(),
+                (finding != null && finding.staleRead()) ? true : null,
                 plan.faults().stream()
                         .map(fault -> PlannedFault.Line.of(fault, resolved.get(fault.id())))
                         .toList());
@@ -102,6 +122,11 @@ public final class PlanFile {
      * @throws IOException with one sentence that names the file and the problem
      */
     public static FaultPlan read(Path file, List<String> nodes) throws IOException {
+        return content(file, nodes).plan();
+    }
+
+    /** Reads a plan as {@link #read} does, together with its finding. */
+    public static Content content(Path file, List<String> nodes) throws IOException {
         UserJson json = UserJson.read(file, "a fault plan");
         FileFormat.PLAN.known(json.tree(), file);
         json.requireKnownFields(json.tree(), Document.class, "the plan");
@@ -143,7 +168,9 @@ public final class PlanFile {
             }
         }
         try {
-            return plan(document.schema, faults, document.storm, document.electionMillis);
+            return new Content(
+                    plan(document.schema, faults, document.storm, document.electionMillis),
+                    document.finding());
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }

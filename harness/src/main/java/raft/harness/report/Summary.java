@@ -2,6 +2,7 @@ package raft.harness.report;
 
 import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.SavedFinding;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ public final class Summary {
         if (results.verdict().equals(Outcome.INSUFFICIENT_EVIDENCE.label())) {
             results.gates().stream()
                     .filter(gate -> !gate.passed())
-                    .forEach(gate -> lines.add("  NOT ENOUGH: " + gate.words()));
+                    .forEach(gate -> lines.addAll(failedGate(gate, wrap)));
         }
         if (results.messages() != null && results.operations() > 0) {
             List<String> indented = results.messages().lines().stream().map("  "::concat).toList();
@@ -71,6 +72,12 @@ public final class Summary {
             lines.add("To repeat: " + results.repeat());
         }
         return lines;
+    }
+
+    private static List<String> failedGate(
+            Results.GateResult gate, UnaryOperator<List<String>> wrap) {
+        List<String> line = List.of("  NOT ENOUGH: " + gate.words());
+        return gate.name().equals(SavedFinding.GATE) ? wrap.apply(line) : line;
     }
 
     /** Returns whether the line with the verdict says what the diagnosis starts from. */

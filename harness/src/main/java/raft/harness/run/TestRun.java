@@ -30,7 +30,9 @@ import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
 import raft.harness.judge.RunRecord;
+import raft.harness.judge.SavedFinding;
 import raft.harness.judge.StaleReads;
+import raft.harness.plan.Asked;
 import raft.harness.plan.Pace;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
@@ -277,11 +279,15 @@ public final class TestRun {
         } finally {
             readElections();
             try {
-                folder.save("plan.json", FileFormat.PLAN, PlanFile.document(plan, record));
+                savePlan(work.settings.asked().faults().finding());
             } catch (IOException e) {
                 fail("plan.json could not be written: " + e.getMessage());
             }
         }
+    }
+
+    private void savePlan(@Nullable SavedFinding finding) throws IOException {
+        folder.save("plan.json", FileFormat.PLAN, PlanFile.document(plan, record, finding));
     }
 
     /** Fits the workload to a client program. Returns false if that is impossible. */
@@ -587,6 +593,9 @@ public final class TestRun {
                                         secondsToFirstOperation,
                                         checkSeconds));
         keepRawAnswers(history, decision.checked());
+        if (decision.verdict().isViolation()) {
+            keepFinding(decision.verdict(), results);
+        }
         try {
             folder.save("results.json", FileFormat.RESULTS, results);
         } catch (IOException e) {
@@ -597,6 +606,17 @@ public final class TestRun {
             writePage();
         }
         return results;
+    }
+
+    /** Names the broken rule in plan.json, so that a replay knows what it must check. */
+    private void keepFinding(Judgment violation, Results results) {
+        boolean isStaleRead =
+                violation.rule().isOfHistory() && Boolean.TRUE.equals(results.onlyStaleReads());
+        try {
+            savePlan(new SavedFinding(violation.rule().name(), isStaleRead));
+        } catch (IOException e) {
+            progress.accept("plan.json could not be written: " + e.getMessage());
+        }
     }
 
     private boolean hasRegisters() {
@@ -681,6 +701,17 @@ public final class TestRun {
     }
 
     private List<Gate> gates() {
+        List<Gate> gates = new ArrayList<>(gatesOfRecord());
+        Asked asked = work.settings.asked();
+        SavedFinding finding = asked.faults().finding();
+        if (finding != null && witness != null) {
+            Stream.ofNullable(finding.failedGate(witness.reading(), asked.waived()))
+                    .forEach(gates::add);
+        }
+        return gates;
+    }
+
+    private List<Gate> gatesOfRecord() {
         // A shrunk run is small on purpose: it only tests whether one failure still occurs.
         if (work.workload.isShrunk()) {
             return Gate.ofFinalPhase(record);

@@ -1,7 +1,11 @@
 package raft.harness.search;
 
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.judge.Gate;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.RunRecord;
+import raft.harness.judge.SavedFinding;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Scenario;
 import raft.harness.program.ProgramFiles;
@@ -10,6 +14,7 @@ import raft.harness.sim.SimRun;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 
 /**
  * Finds a saved failure again. Another version of the simulation gives other events for the same
@@ -62,6 +67,9 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
                         showed);
             }
         } while (tried < SEEDS_MAX && System.nanoTime() - endNanos < 0);
+        if (failedGate(showed, replay) != null) {
+            return new Reproduction(saved, showed.notReproduced(), Pass.DOUBTFUL, showed);
+        }
         if (isFixed) {
             return new Reproduction(
                     saved,
@@ -127,11 +135,37 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
      * run or a first one.
      */
     public String note(SimRun.Result replay, NodeChoice nodes) {
-        return note.isEmpty() ? original.difference(replay, nodes) : note;
+        String difference = note.isEmpty() ? original.difference(replay, nodes) : note;
+        return (difference + " " + caveat(replay)).strip();
     }
 
-    /** Returns the verdict for the user, given the verdict on {@link #scenario}. */
-    public Outcome outcome(Outcome ofRun) {
-        return pass == Pass.DOUBTFUL ? Outcome.UNKNOWN : ofRun;
+    /** Says that a passing replay did not test the saved failure's rule, or returns "". */
+    private String caveat(SimRun.Result replay) {
+        Gate gate = failedGate(original, replay);
+        if (gate != null) {
+            return "This pass shows no fix: " + gate.words() + ".";
+        }
+        SavedFinding finding = original.finding();
+        return finding == null || replay.failed() ? "" : finding.caveat(replay.messages());
+    }
+
+    /** Returns null unless the replay passed while the saved failure's rule was off. */
+    private static @Nullable Gate failedGate(Showed saved, SimRun.Result replay) {
+        SavedFinding finding = saved.finding();
+        return finding == null || replay.judgment().outcome() != Outcome.VALID
+                ? null
+                : finding.failedGate(replay.messages(), Set.of());
+    }
+
+    /**
+     * Returns the verdict for the user on a run of {@link #scenario}.
+     *
+     * @param usual the verdict if nothing puts the replay in doubt
+     */
+    public Outcome outcome(SimRun.Result replay, Outcome usual) {
+        if (failedGate(original, replay) != null) {
+            return Outcome.INSUFFICIENT_EVIDENCE;
+        }
+        return pass == Pass.DOUBTFUL ? Outcome.UNKNOWN : usual;
     }
 }

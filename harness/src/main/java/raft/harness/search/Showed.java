@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rules;
+import raft.harness.judge.SavedFinding;
 import raft.harness.plan.NodeChoice;
 import raft.harness.plan.Simulation;
 import raft.harness.program.ProgramFiles;
@@ -72,6 +73,13 @@ public record Showed(
         return isRepeatable()
                 ? Divergence.ofChange(used.bin() != null)
                 : Divergence.ofOtherSimulation();
+    }
+
+    /** Returns null unless the run broke a known rule. */
+    public @Nullable SavedFinding finding() {
+        return Outcome.VIOLATION.label().equals(verdict) && !rule.isEmpty()
+                ? new SavedFinding(rule, false)
+                : null;
     }
 
     /** Returns whether the scenario gives the same events here, if the nodes are the same. */

@@ -21,7 +21,7 @@ final class SettingsTest {
     private static Asked faults(String names) {
         return new Asked(
                 new Asked.Clients(null, null, null, null, Duration.ZERO, null),
-                new Asked.Faults(names, null, null, null, null, false),
+                new Asked.Faults(names, null, null, null, null, false, null),
                 null,
                 null);
     }
@@ -95,7 +95,8 @@ final class SettingsTest {
                 new Asked(
                         new Asked.Clients(
                                 "set", 50.0, 3, Duration.ofSeconds(1), Duration.ZERO, null),
-                        new Asked.Faults("kill", Duration.ofSeconds(9), null, null, null, false),
+                        new Asked.Faults(
+                                "kill", Duration.ofSeconds(9), null, null, null, false, null),
                         Duration.ofSeconds(10),
                         null);
         Settings settings = of(all, Policy.STORE);

@@ -38,7 +38,7 @@ public final class Runs {
                                     null,
                                     Duration.ZERO,
                                     null),
-                            new Asked.Faults(null, null, null, plan, null, false),
+                            new Asked.Faults(null, null, null, plan, null, false, null),
                             null,
                             null);
             return new Settings(

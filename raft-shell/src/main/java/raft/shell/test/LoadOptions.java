@@ -98,7 +98,8 @@ final class LoadOptions {
                         maelstrom.interval(),
                         null,
                         plan,
-                        false),
+                        false,
+                        null),
                 time,
                 maelstrom.availability,
                 waive.waived());

@@ -439,10 +439,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
         }
         out.println();
         SimOutput.printWrapped(out, summary.messageLines());
-        out.println(
-                Outcome.of(summary.verdict()) == Outcome.INSUFFICIENT_EVIDENCE
-                        ? "NOT ENOUGH EVIDENCE"
-                        : summary.verdict().toUpperCase(Locale.ROOT));
+        out.println(Outcome.of(summary.verdict()).heading());
         out.println(summary.line());
         summary.problems().forEach(out::println);
         if (!summary.advice().isEmpty()) {

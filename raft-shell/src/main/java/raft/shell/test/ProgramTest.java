@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.bin.ProgramRuns;
 import raft.harness.course.Course;
 import raft.harness.files.ShellWords;
+import raft.harness.judge.SavedFinding;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Chapter;
 import raft.harness.plan.Scenario;
@@ -79,6 +80,11 @@ final class ProgramTest {
     /** Returns the scenario of {@code --replay}, or null. */
     @Nullable Scenario replay() throws IOException {
         return options.replay == null ? null : ScenarioFile.read(options.replay);
+    }
+
+    /** Returns the violation that the scenario of {@code --replay} showed, or null. */
+    @Nullable SavedFinding replayedFinding() throws IOException {
+        return options.replay == null ? null : ScenarioFile.showed(options.replay).finding();
     }
 
     /** Returns what {@link #search} has covered. */

@@ -145,13 +145,13 @@ public class SimReplayCommand implements Callable<Integer> {
         if (result.messages() != null) {
             SimOutput.printWrapped(out, result.messages().lines());
         }
-        Outcome outcome = found.outcome(result.judgment().outcome());
+        Outcome outcome = found.outcome(result, result.judgment().outcome());
         SimOutput.print(
                 out,
                 String.format(
                         Locale.ROOT,
                         "%s after %d events, %.3f simulated seconds, digest %016x",
-                        outcome.label().toUpperCase(Locale.ROOT),
+                        outcome.heading(),
                         result.eventCount(),
                         result.simulatedNanos() / 1e9,
                         result.digest()));

@@ -74,7 +74,7 @@ final class SimShrinkCommand implements Callable<Integer> {
         if (!first.failed()) {
             SimOutput.print(out, "this run does not fail, so there is nothing to shrink");
             SimOutput.note(out, original.caveat());
-            return found.outcome(Outcome.VALID).exitStatus();
+            return found.outcome(first, Outcome.VALID).exitStatus();
         }
         Files.createDirectories(file.toAbsolutePath().getParent());
         SimOutput.print(

@@ -115,7 +115,7 @@ final class StormSearching implements StormSearch.Observer {
                                 trial.isFirst() ? null : load.timeout(),
                                 Duration.ZERO,
                                 null),
-                        new Asked.Faults(null, null, null, trial.plan(), null, false),
+                        new Asked.Faults(null, null, null, trial.plan(), null, false, null),
                         trial.time(),
                         null,
                         trial.waived());

@@ -191,6 +191,7 @@ public final class TestCommand
                 asked =
                         program.interpret(
                                 load.looksPrinted(seed) ? asked.inEarlierRelease() : asked);
+                asked = asked.withFinding(program.replayedFinding());
             }
             TestRequest request = new TestRequest(subject, program, members, asked, null);
             Scenario replayed = program == null ? null : program.replay();
@@ -293,6 +294,9 @@ public final class TestCommand
                 throw new IOException(
                         "interrupted after " + (done + 1) + " of " + testCount + " tests");
             }
+        }
+        if (request.asked().faults().planFile() != null) {
+            printer().printCaveats(List.of(ReplayCaveats.ofPlan(testCount)));
         }
     }
 
@@ -436,6 +440,12 @@ public final class TestCommand
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
         status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
         printer().print(test, results, status, isLastTest, searched);
+        if (status == ExitStatus.VALID) {
+            printer()
+                    .printCaveats(
+                            ReplayCaveats.ofRun(
+                                    test.settings.asked().faults(), results.messages()));
+        }
         if (status == ExitStatus.VALID && test.request.subject().isVirtual()) {
             RepeatedRun.Finding finding = judgeRepetition(test, Path.of(results.run()));
             if (!finding.note().isEmpty()) {

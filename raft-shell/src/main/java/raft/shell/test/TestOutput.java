@@ -41,6 +41,12 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         TextLines.wrapEach(lines, columns()).forEach(this::tell);
     }
 
+    /** Prints what limits a valid verdict. With JSON, it goes to standard error. */
+    void printCaveats(List<String> sentences) {
+        PrintWriter to = form == OutputForm.JSON ? command.getErr() : command.getOut();
+        TextLines.wrapEach(sentences, columns()).forEach(line -> say(to, line));
+    }
+
     static String summary(Settings settings) {
         Path plan = settings.asked().faults().planFile();
         String faults =

@@ -50,11 +50,12 @@ record TestRequest(
             return asked;
         }
         try {
-            FaultPlan plan = PlanFile.read(file, members);
+            PlanFile.Content saved = PlanFile.content(file, members);
+            FaultPlan plan = saved.plan();
             // A plan may name an extra node, which our simulated cluster cannot have.
             boolean hasSpare = program != null || !subject.isVirtual();
-            return asked.withPlan(
-                    hasSpare ? plan : plan.without(FaultPlan.spareBeside(members)), file);
+            return asked.withFinding(saved.finding())
+                    .withPlan(hasSpare ? plan : plan.without(FaultPlan.spareBeside(members)), file);
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist", e);
         }

@@ -282,13 +282,13 @@ public final class LoadCommand extends Verb {
                                 judgment.outcome() == Outcome.VALID ? original.caveat() : "")
                         .filter(sentence -> !sentence.isEmpty())
                         .collect(Collectors.joining(" "));
-        int status = found.outcome(Outcome.VALID).exitStatus();
+        int status = found.outcome(run.result(), Outcome.VALID).exitStatus();
         if (isJson()) {
             Map<String, Object> object = new LinkedHashMap<>();
             object.put("seed", run.options().seed());
             object.put("nodes", up.nodes());
             object.put("events", run.eventCount());
-            object.put("verdict", found.outcome(judgment.outcome()).label());
+            object.put("verdict", found.outcome(run.result(), judgment.outcome()).label());
             object.put(
                     "finder",
                     judgment.outcome() == Outcome.UNKNOWN
