@@ -91,13 +91,15 @@ public final class TestRun {
      * @param progress receives one line of text at a time
      * @param events receives each event of the history, after it was recorded
      * @param stopRequested returns true if the run should end early
+     * @param searchGates the gates of a search that came before the run; they count for its verdict
      */
     public record Control(
             Path root,
             Budget budget,
             Consumer<String> progress,
             Consumer<HistoryEvent> events,
-            BooleanSupplier stopRequested) {}
+            BooleanSupplier stopRequested,
+            List<Gate> searchGates) {}
 
     /** Settings, and the workload that was made from them. */
     private record Work(Settings settings, Workload workload) {
@@ -151,6 +153,7 @@ public final class TestRun {
     private final Consumer<String> progress;
     private final Consumer<HistoryEvent> events;
     private final BooleanSupplier stopRequested;
+    private final List<Gate> searchGates;
     private final List<Judgment> judgments = new ArrayList<>();
     private RunRecord record = new RunRecord();
     private Verdict.@Nullable Violation foundDuringRun;
@@ -189,6 +192,7 @@ public final class TestRun {
         this.progress = control.progress;
         this.events = control.events;
         this.stopRequested = control.stopRequested;
+        this.searchGates = control.searchGates;
     }
 
     /**
@@ -702,6 +706,7 @@ public final class TestRun {
 
     private List<Gate> gates() {
         List<Gate> gates = new ArrayList<>(gatesOfRecord());
+        gates.addAll(searchGates);
         Asked asked = work.settings.asked();
         SavedFinding finding = asked.faults().finding();
         if (finding != null && witness != null) {

@@ -48,7 +48,12 @@ public final class StormSearch {
             Duration budget,
             int widthMax,
             Duration shrinking,
-            End end) {}
+            End end) {
+        /** Returns whether the user has chosen the number of storms. */
+        boolean hasCount() {
+            return count < Integer.MAX_VALUE;
+        }
+    }
 
     /** Which finding ends a search before its budget does. */
     public enum End {
@@ -75,22 +80,29 @@ public final class StormSearch {
      * @param findings the most serious first
      * @param kept the run that shows the search best: that of the first finding, or the survey
      * @param completeCount the storms after which the cluster served all final requests
+     * @param sawLeader whether the lab saw a leader in any storm
      * @param nodeSeconds the time that passed for the nodes in all storms
      * @param waived also what the search has waived by itself
      * @param unconfirmed what happened only with fast clocks
      */
     public record Totals(
+            Asked asked,
             List<Finding> findings,
             Tried kept,
             long stormCount,
             long completeCount,
             long leaderCount,
+            boolean sawLeader,
             int constellationCount,
             double nodeSeconds,
             double seconds,
             Set<Promise> waived,
             Set<Finding.Kind> unconfirmed,
-            CoverageTotals messages) {}
+            CoverageTotals messages) {
+        public SearchVerdict verdict() {
+            return SearchVerdict.of(this);
+        }
+    }
 
     private record Storm(Styles.Style style, Strain strain) {}
 
@@ -133,6 +145,7 @@ public final class StormSearch {
     private long stormCount;
     private long completeCount;
     private long leaderCount;
+    private boolean sawLeader;
     private double nodeSeconds;
     private int errorCount;
     private long shrinkingNanos;
@@ -282,11 +295,13 @@ public final class StormSearch {
         trials.keepOnly(
                 findings.isEmpty() ? List.of(kept) : findings.stream().map(Finding::run).toList());
         return new Totals(
+                asked,
                 List.copyOf(findings),
                 kept,
                 stormCount,
                 completeCount,
                 leaderCount,
+                sawLeader,
                 styles.constellationCount(),
                 nodeSeconds,
                 (System.nanoTime() - startNanos) / 1e9,
@@ -307,7 +322,7 @@ public final class StormSearch {
                                     leaderCount,
                                     throttle.speed(),
                                     trials.runningCount(),
-                                    asked.count < Integer.MAX_VALUE
+                                    asked.hasCount()
                                             ? ""
                                             : ", " + Math.round(secondsLeft()) + " s left"));
         }
@@ -369,6 +384,7 @@ public final class StormSearch {
             stormCount++;
             completeCount += tried.isComplete() ? 1 : 0;
             leaderCount += Math.max(0, tried.results().leaders().size() - 1);
+            sawLeader |= !tried.results().leaders().isEmpty();
             nodeSeconds += tried.results().seconds();
         }
         if (storm != null && (storm.strain.isTooMuch() || tried.results().operations() == 0)) {

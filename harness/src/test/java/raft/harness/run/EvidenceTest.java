@@ -73,7 +73,8 @@ final class EvidenceTest {
                 policy,
                 parameters.origin(),
                 (_, _) -> cluster,
-                new TestRun.Control(root, Budget.DEFAULT, _ -> {}, _ -> {}, () -> false));
+                new TestRun.Control(
+                        root, Budget.DEFAULT, _ -> {}, _ -> {}, () -> false, List.of()));
     }
 
     private static List<String> failedGates(Results results) {

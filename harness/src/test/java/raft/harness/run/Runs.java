@@ -103,6 +103,6 @@ public final class Runs {
                 policy,
                 given.origin(),
                 starter,
-                new TestRun.Control(root, budget, progress, _ -> {}, stop));
+                new TestRun.Control(root, budget, progress, _ -> {}, stop, List.of()));
     }
 }

@@ -13,6 +13,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Needs;
 import raft.harness.files.ShellWords;
+import raft.harness.judge.Gate;
 import raft.harness.judge.Hard;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.Rules;
@@ -92,12 +93,14 @@ final class OneTest {
 
     /**
      * @param root the folder of all runs
+     * @param searchGates see {@link TestRun.Control#searchGates}
      * @param isOver whether the run is not needed any more
      * @throws IOException if the run cannot be saved; the message is for the user
      */
     Results run(
             Path root,
             Duration checkTime,
+            List<Gate> searchGates,
             Consumer<String> progress,
             Stopping stop,
             BooleanSupplier isOver)
@@ -115,7 +118,8 @@ final class OneTest {
                             policy,
                             origin(),
                             (folder, told) -> start(setup(simulation, folder, told), stop),
-                            new TestRun.Control(root, budget, progress, events, isStopped));
+                            new TestRun.Control(
+                                    root, budget, progress, events, isStopped, searchGates));
             if (hasScenario) {
                 OwnPrograms.ofUser().add(subject.choice().simulatedNodes());
                 keepScenario(results, simulation, isStopped.getAsBoolean());

@@ -82,10 +82,7 @@ final class StormCampaign {
         try (Stopping stop = new Stopping(session, () -> status)) {
             StormSearching searching = new StormSearching(subject, root, command, stop);
             StormSearch.Totals totals = searching.run(asked);
-            status =
-                    !totals.findings().isEmpty()
-                            ? ExitStatus.VIOLATION
-                            : totals.completeCount() == 0 ? ExitStatus.UNKNOWN : ExitStatus.VALID;
+            status = totals.verdict().outcome().exitStatus();
             searching.print(totals);
             return shards.ended(save(asked, totals), status);
         }
@@ -124,9 +121,7 @@ final class StormCampaign {
                 new Campaign.Totals(
                         totals.stormCount(),
                         totals.findings().size(),
-                        totals.completeCount() == 0 && totals.findings().isEmpty()
-                                ? List.of(asked.firstSeed())
-                                : List.of(),
+                        totals.verdict().isInconclusive() ? List.of(asked.firstSeed()) : List.of(),
                         totals.nodeSeconds(),
                         totals.seconds(),
                         0,

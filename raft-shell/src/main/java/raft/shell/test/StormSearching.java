@@ -15,6 +15,7 @@ import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
 import raft.harness.run.RunFolder;
 import raft.harness.storms.Finding;
+import raft.harness.storms.SearchVerdict;
 import raft.harness.storms.StormSearch;
 import raft.harness.storms.Trial;
 import raft.harness.storms.Tried;
@@ -136,7 +137,7 @@ final class StormSearching implements StormSearch.Observer {
                         policy,
                         trial.haste(),
                         events);
-        return test.tried(trial, test.run(root, CHECK_TIME, _ -> {}, stop, isOver));
+        return test.tried(trial, test.run(root, CHECK_TIME, List.of(), _ -> {}, stop, isOver));
     }
 
     @Override
@@ -192,8 +193,18 @@ final class StormSearching implements StormSearch.Observer {
                                     .collect(Collectors.joining(", "))
                             + ".");
         }
-        SimOutput.printWrapped(out, totals.messages().lines());
-        say(out, "", summary(totals));
+        SimOutput.printWrapped(out, conclusion(totals));
+    }
+
+    /** Returns what a search has covered, and then its verdict. */
+    static List<String> conclusion(StormSearch.Totals totals) {
+        List<String> lines = new ArrayList<>(totals.messages().lines());
+        SearchVerdict verdict = totals.verdict();
+        if (!verdict.caveat().isEmpty()) {
+            lines.add((verdict.isInconclusive() ? "NOT ENOUGH: " : "Warning: ") + verdict.caveat());
+        }
+        lines.add(summary(totals));
+        return lines;
     }
 
     private static void printFaults(Finding finding, PrintWriter out) {
@@ -249,21 +260,22 @@ final class StormSearching implements StormSearch.Observer {
     }
 
     /** Returns the verdict of a search, in one line. */
-    static String summary(StormSearch.Totals totals) {
+    private static String summary(StormSearch.Totals totals) {
         int count = totals.findings().size();
         String verdict =
-                count > 0
-                        ? "VIOLATION: " + count + (count == 1 ? " finding" : " findings")
-                        : totals.completeCount() == 0
-                                ? "NOT ENOUGH EVIDENCE: no storm came to its end"
-                                : "No violation";
+                switch (totals.verdict().outcome()) {
+                    case VIOLATION ->
+                            "VIOLATION: " + count + (count == 1 ? " finding" : " findings");
+                    case VALID -> "No violation";
+                    default -> "NOT ENOUGH EVIDENCE: nothing was found";
+                };
         return String.format(
                 Locale.ROOT,
-                "%s in %d storms of %.0f s, with %d changes of leader.%s",
+                "%s in %d storms of %.0f s%s.%s",
                 verdict,
                 totals.stormCount(),
                 totals.seconds(),
-                totals.leaderCount(),
+                totals.sawLeader() ? ", with " + totals.leaderCount() + " changes of leader" : "",
                 totals.waived().isEmpty()
                         ? ""
                         : " "

@@ -13,6 +13,7 @@ import picocli.CommandLine.Spec;
 import raft.harness.course.Course;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.files.FileTools;
+import raft.harness.judge.Gate;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
@@ -141,6 +142,7 @@ public final class TestCommand
 
     private boolean isLastTest;
     private SearchTally searched = SearchTally.NONE;
+    private List<Gate> searchGates = List.of();
     private volatile int status = ExitStatus.FAILURE;
 
     @Override
@@ -329,8 +331,8 @@ public final class TestCommand
                                 StormSearch.End.ANY_FINDING));
         searched = new SearchTally(totals.stormCount(), totals.messages());
         if (totals.findings().isEmpty()) {
-            printer().tellWrapped(totals.messages().lines());
-            tell(StormSearching.summary(totals));
+            printer().tellWrapped(StormSearching.conclusion(totals));
+            searchGates = totals.verdict().failedGates();
             FileTools.deleteTree(totals.kept().folder());
             return false;
         }
@@ -435,7 +437,7 @@ public final class TestCommand
                 test.settings.isUnaskedStorm() && test.settings.time().toSeconds() >= 30;
         Results results =
                 !leavesRoom || testCount > 1
-                        ? test.run(root, checkTime, this::tell, stop, () -> false)
+                        ? test.run(root, checkTime, searchGates, this::tell, stop, () -> false)
                         : runBesideOthers(test, root, stop);
         // With --chapter, the chapter's check has already failed. This run only shows the failure.
         status = programs.checksChapter() ? ExitStatus.VIOLATION : ExitStatus.of(results.verdict());
@@ -473,9 +475,21 @@ public final class TestCommand
                 SideBySide.run(
                         (number, isOver) ->
                                 number == 0
-                                        ? first.run(root, checkTime, this::tell, stop, isOver)
+                                        ? first.run(
+                                                root,
+                                                checkTime,
+                                                searchGates,
+                                                this::tell,
+                                                stop,
+                                                isOver)
                                         : first.beside(number, keepsSize())
-                                                .run(root, checkTime, _ -> {}, stop, isOver),
+                                                .run(
+                                                        root,
+                                                        checkTime,
+                                                        searchGates,
+                                                        _ -> {},
+                                                        stop,
+                                                        isOver),
                         root,
                         Duration.ofSeconds(3),
                         SideBySide::machineLoad);

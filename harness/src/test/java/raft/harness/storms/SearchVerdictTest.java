@@ -1,0 +1,69 @@
+package raft.harness.storms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import raft.harness.judge.CoverageTotals;
+import raft.harness.shards.Shard;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+
+final class SearchVerdictTest {
+    @ParameterizedTest
+    @CsvSource({
+        "3, false, 1, true, 10, 0, ''",
+        "3, false, 1, true, 9, 2, .*--budget.*",
+        "3, true, 1, true, 9, 0, .*raise --count",
+        "3, true, 0, true, 50, 2, no storm.*",
+        "1, false, 1, true, 0, 0, elections could not be counted.*",
+        "3, false, 1, false, 0, 0, elections could not be counted.*"
+    })
+    void aSearchNeedsElectionsIfItCanCountThem(
+            int nodes,
+            boolean hasCount,
+            int completeStorms,
+            boolean sawLeader,
+            int leaderChanges,
+            int status,
+            String caveat) {
+        StormSearch.Asked asked =
+                new StormSearch.Asked(
+                        List.of(Collections.nCopies(nodes, "n")),
+                        null,
+                        null,
+                        Set.of(),
+                        1,
+                        hasCount ? 1 : Integer.MAX_VALUE,
+                        Shard.ALL,
+                        Duration.ZERO,
+                        1,
+                        Duration.ZERO,
+                        StormSearch.End.NO_FINDING);
+
+        SearchVerdict verdict =
+                new StormSearch.Totals(
+                                asked,
+                                List.of(),
+                                null,
+                                1,
+                                completeStorms,
+                                leaderChanges,
+                                sawLeader,
+                                0,
+                                0,
+                                0,
+                                Set.of(),
+                                Set.of(),
+                                CoverageTotals.NONE)
+                        .verdict();
+
+        assertThat(verdict.outcome().exitStatus()).isEqualTo(status);
+        assertThat(verdict.caveat()).matches(caveat);
+        assertThat(verdict.failedGates()).hasSize(status == 0 ? 0 : 1);
+    }
+}
