@@ -12,20 +12,22 @@ import java.util.stream.Stream;
  * What the messages between nodes have shown in all runs of a search or of a night.
  *
  * @param runs the number of runs whose messages were read, without {@link #ofAuxiliary} runs
+ * @param unreadRuns the number of runs without a reading. A program that reports its own state has
+ *     none if all its names matched
  * @param count the number of messages
  * @param warnings the first warning of each rule
  * @param unusedNames the lines of raft.names that matched no message in any run
  */
 public record CoverageTotals(
         long runs,
+        long unreadRuns,
         List<String> encodings,
         long count,
         List<RuleTotal> rules,
         List<Suspicion> warnings,
         List<String> notes,
         List<String> unusedNames) {
-    public static final CoverageTotals NONE =
-            new CoverageTotals(0, List.of(), 0, List.of(), List.of(), List.of(), List.of());
+    public static final CoverageTotals NONE = unread(0);
 
     /** The field that has the totals in a JSON document. */
     public static final String FIELD = "messageTotals";
@@ -33,9 +35,14 @@ public record CoverageTotals(
     /** Notes that differ from run to run must not fill the screen. */
     private static final int NOTES_MAX = 10;
 
+    private static CoverageTotals unread(long runs) {
+        return new CoverageTotals(
+                0, runs, List.of(), 0, List.of(), List.of(), List.of(), List.of());
+    }
+
     /** Returns the totals of one run. */
     public static CoverageTotals of(Overheard.@Nullable Reading run) {
-        return run == null ? NONE : counted(run, 1, RuleTotal::of);
+        return run == null ? unread(1) : counted(run, 1, RuleTotal::of);
     }
 
     /**
@@ -50,6 +57,7 @@ public record CoverageTotals(
             Overheard.Reading run, long runs, Function<RuleCoverage, RuleTotal> total) {
         return new CoverageTotals(
                 runs,
+                0,
                 run.encodings(),
                 run.count(),
                 run.rules().stream().map(total).toList(),
@@ -65,6 +73,7 @@ public record CoverageTotals(
         both(warnings, other.warnings).forEach(one -> firstWarnings.putIfAbsent(one.rule(), one));
         return new CoverageTotals(
                 runs + other.runs,
+                unreadRuns + other.unreadRuns,
                 both(encodings, other.encodings).distinct().toList(),
                 count + other.count,
                 List.copyOf(sums.values()),
@@ -78,6 +87,9 @@ public record CoverageTotals(
     }
 
     private List<String> unusedInBoth(CoverageTotals other) {
+        if (unreadRuns + other.unreadRuns > 0) {
+            return List.of();
+        }
         if (count == 0 || other.count == 0) {
             return count == 0 ? other.unusedNames : unusedNames;
         }
@@ -86,12 +98,16 @@ public record CoverageTotals(
 
     /** Returns null if no run has read messages, so that a file can leave the field out. */
     public @Nullable CoverageTotals orNull() {
-        return equals(NONE) ? null : this;
+        return hasReading() ? this : null;
+    }
+
+    private boolean hasReading() {
+        return count > 0 || !rules.isEmpty();
     }
 
     /** Returns lines like {@link Overheard.Reading#lines}, or none if no run has read messages. */
     public List<String> lines() {
-        if (equals(NONE)) {
+        if (!hasReading()) {
             return List.of();
         }
         CoverageClaims claims = CoverageClaims.of(this);

@@ -133,11 +133,15 @@ public record NightSummary(
                 medians(tests, false),
                 List.copyOf(missing),
                 List.copyOf(problems),
-                tests.stream()
-                        .map(NightRun::messageTotals)
-                        .filter(Objects::nonNull)
-                        .reduce(CoverageTotals.NONE, CoverageTotals::plus)
-                        .orNull());
+                messageTotals(tests).orNull());
+    }
+
+    private static CoverageTotals messageTotals(List<NightRun> tests) {
+        CoverageTotals unread = CoverageTotals.of(null);
+        return tests.stream()
+                .filter(test -> test.messageTotals() != null || test.operations() > 0)
+                .map(test -> Objects.requireNonNullElse(test.messageTotals(), unread))
+                .reduce(CoverageTotals.NONE, CoverageTotals::plus);
     }
 
     /** A night that tested less than half of the matrix is not enough evidence. */

@@ -51,5 +51,7 @@ final class CoverageTotalsTest {
         CoverageTotals totals = sum(Readings.on(1, "a", "b"), Readings.on(1, "b", "c"));
 
         assertThat(totals.plus(CoverageTotals.NONE).unusedNames()).containsExactly("b");
+        assertThat(CoverageTotals.of(null).plus(totals).unusedNames()).isEmpty();
+        assertThat(CoverageTotals.of(null).lines()).isEmpty();
     }
 }
