@@ -47,7 +47,7 @@ _OPERATIONS = ("read", "write", "cas", "txn", "status")
 _ADMIN = ("members", "add_member", "remove_member", "transfer_leader")
 _STEPS = ("after_first_start", "after_each_start", "is_ready_to_serve")
 
-# What the lab has told about the whole cluster: "addresses" and "secret".
+# What the lab has told about the whole cluster: "addresses", "secret" and "idioms".
 _cluster: dict[str, Any] = {}
 
 
@@ -92,6 +92,7 @@ class Node:
         self._raw = b""  # The end of what the node has answered to the current request.
         self._answer_may_be_cut = False  # Whether the last HTTP answer was a success with neither a text nor a length.
         self._tells_missing_keys_clearly = False
+        self._idioms: list[str] = []  # What the HTTP client has learned. The lab hands it to all clients.
         self._kept: Any = None
         self._factory: Callable[[], Any] | None = None
 
@@ -319,7 +320,7 @@ def serve(**functions: Any) -> None:
     for line in sys.stdin:
         message = json.loads(line)
         request = message["body"]
-        _cluster.update((field, request[field]) for field in ("addresses", "secret") if field in request)
+        _cluster.update((field, request[field]) for field in ("addresses", "secret", "idioms") if field in request)
         if request["type"] == "init":
             node = Node(request)
             answer: dict[str, Any] = {"type": "init_ok", "kit": True, "rejoins_empty": known.get("REJOINS_EMPTY") is True,
@@ -334,6 +335,8 @@ def serve(**functions: Any) -> None:
             answer = _answer(known[request["type"]], node, request, traffic)
             if "text" in answer and "raftlab_http" in sys.modules:
                 answer["text"] = sys.modules["raftlab_http"].without_secrets(answer["text"])
+            if node._idioms:
+                answer["idioms"], node._idioms = node._idioms, []
             if node._raw:
                 answer["raw"] = node._raw.decode(errors="backslashreplace")
         else:

@@ -2,12 +2,16 @@
 from __future__ import annotations
 
 import json
+import random
 import re
 import sys
+import time
 from urllib.parse import quote
 
 import raftlab
+import raftlab_idioms
 from raftlab import Aborted, LeadershipLost, Node, NotLeader, NotSupported
+from raftlab_idioms import Idioms, complaint
 
 IS_REDIS = "--redis" in sys.argv[1:]
 words = [word for word in sys.argv[1:] if word != "--redis"]
@@ -20,8 +24,10 @@ REDIS_REDIRECTS = r"^(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|NOLEADER|NOTLEADER|READONLY
 REDIS_REFUSALS = r"^(READONLY|LOADING|MASTERDOWN|NOREPLICAS)\b"
 REDIS_CAS = "if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('set', KEYS[1], ARGV[2]) return 1 end return 0"
 
-# Without --http-ok, such a text is not a success, whatever its status.
-USUAL_ERRORS = r'(?i)^\s*"?(err(or)?\b|false\s*$)|"(err|errors?)"\s*:(?!\s*(null|false|0\b|""|\[\s*\]|\{\s*\}))|"(ok|success)"\s*:\s*false'
+# The lab uses these keys only before the first fault (ClientProbes). No workload uses them, nor the keys of the trials.
+PROBE_KEY = re.compile("10000000[0-9]{2}")
+TRIAL_KEYS = range(1_500_000_000, 1_900_000_000)
+TRIAL_READS, TRIAL_PAUSE_SECONDS = 20, 0.025
 
 
 def alternatives(pattern: str) -> list[str]:
@@ -60,8 +66,15 @@ def answers(option: str, default: str) -> re.Pattern[str]:
         sys.exit(f"{option} '{pattern}' is not a regular expression of Python ({error}); correct it")
 
 
+def describes_only_texts(option: str) -> bool:
+    """Returns whether an option has a pattern, and that pattern says nothing about statuses."""
+    pattern = options.get(option, "")
+    return bool(pattern) and not IS_REDIS and not re.search(r"(?<![0-9])[2-5][0-9.[\\]", pattern)
+
+
 ELSEWHERE = answers("", REDIS_REDIRECTS if IS_REDIS else REDIRECTS)
 NOT_LEADER = answers("--not-leader", REDIS_REFUSALS if IS_REDIS else REDIRECTS)
+KEEPS_REDIRECTS = describes_only_texts("--not-leader")
 MISSING = answers("--http-missing", "404")
 # The placeholder of --http-cas that names the header or the JSON field in which the answer to a read has the key's version.
 VERSION = re.search(r"\{(version:([\w.-]+))\}", options.get("--http-cas", ""))
@@ -70,13 +83,20 @@ OK = answers("--http-ok", "")
 
 # The requests whose successes have had a text.
 answered_with_text: set[str] = set()
+# The nodes that have confirmed a write. Such a node may redirect a later write that is in its log already.
+leaders: set[str] = set()
 
 
-def require_leader(answer: str) -> None:
+def excerpt(answer: str) -> str:
+    return answer if len(answer) <= 200 else answer[:200] + "…"
+
+
+def require_leader(node: Node, answer: str) -> None:
     if NOT_LEADER.search(answer):
-        raise NotLeader(answer[:200])
+        raise NotLeader(excerpt(answer))
     if ELSEWHERE.search(answer):
-        raise LeadershipLost(answer[:200])
+        did_nothing = KEEPS_REDIRECTS and node.name not in leaders
+        raise (NotLeader if did_nothing else LeadershipLost)(excerpt(answer))
 
 
 def http(node: Node, option: str, **fields: str) -> tuple[str, str]:
@@ -90,20 +110,59 @@ def http(node: Node, option: str, **fields: str) -> tuple[str, str]:
     status, text = node.http(method, filled(path, True), filled(body[0], False) if body else None)
     if node._answer_may_be_cut and option in answered_with_text:
         raise ConnectionResetError("the node closed the connection before the text of its answer")
-    require_leader(f"{status} {text}")
+    require_leader(node, f"{status} {text}")
     return f"{status} {text}", text
 
 
-def require_success(answer: str, text: str, is_value: bool = False) -> None:
+def idioms() -> Idioms:
+    return Idioms(*raftlab._cluster.get("idioms", ()))
+
+
+def trial(node: Node) -> Idioms | None:
+    """Reads a new key, writes it, and reads it back. Returns the complaints if all of that has worked."""
+    key = str(random.choice(TRIAL_KEYS))
+    answer, text = http(node, "--http-read", key=key)
+    missing = ""
+    if not MISSING.search(answer):
+        if not answer.startswith("2") or content(text) not in (None, ""):
+            return None
+        missing = complaint(text).replace(key, "{key}")
+    answer, written = http(node, "--http-write", key=key, value="1")
+    if not answer.startswith("2"):
+        return None
+    for _ in range(TRIAL_READS):
+        answer, text = http(node, "--http-read", key=key)
+        if answer.startswith("2") and not MISSING.search(answer) and str(content(text)) == "1":
+            return Idioms(missing, complaint(written), complaint(text), key)
+        time.sleep(TRIAL_PAUSE_SECONDS)
+    return None
+
+
+def learn_idioms(node: Node, key: str, answer: str, text: str) -> None:
+    """Finds out before the first fault whether an answer only looks like an error."""
+    if "--http-ok" in options or not PROBE_KEY.fullmatch(key) or not answer.startswith("2"):
+        return
+    seen = complaint(text).replace(key, "{key}")
+    if not seen or seen in idioms():
+        return
+    try:
+        learned = raftlab_idioms.learn(seen, lambda: trial(node))
+    except Exception:
+        return  # An error of a trial says nothing about the outcome of the request itself.
+    if learned:
+        node._idioms = raftlab._cluster["idioms"] = list(learned)
+
+
+def require_success(answer: str, is_error: bool, is_value: bool = False) -> None:
     """If the text is nothing but a value of the lab, a status from 200 to 299 is enough."""
     if not answer.startswith("2"):
         advice = "if that means 'not the leader' or 'no such key', say so with --not-leader or --http-missing"
     elif "--http-ok" in options:
         advice = "" if is_value or OK.search(answer) else "that does not match --http-ok"
     else:
-        advice = "that looks like an error; if it is a success, say so with --http-ok" if re.search(USUAL_ERRORS, text) else ""
+        advice = "that looks like an error; if it is a success, say so with --http-ok" if is_error else ""
     if advice:
-        raise OSError(f"the node answered {answer[:200].strip()} ({advice})")
+        raise OSError(f"the node answered {excerpt(answer).strip()} ({advice})")
 
 
 def field(text: str, path: str) -> object:
@@ -115,33 +174,54 @@ def field(text: str, path: str) -> object:
 
 
 def http_read(node: Node, key: str) -> object:
-    return value_in(*http(node, "--http-read", key=key))
+    return value_in(node, key, *http(node, "--http-read", key=key))
 
 
-def value_in(answer: str, text: str) -> object:
+def value_in(node: Node, key: str, answer: str, text: str) -> object:
     if MISSING.search(answer):
         return None
-    require_success(answer, text, re.fullmatch(r'\s*"?[0-9]+"?\s*', text) is not None)
+    learn_idioms(node, key, answer, text)
+    said = complaint(text)
+    if said and said == idioms().missing.replace("{key}", key) and answer.startswith("2") and content(text) in (None, ""):
+        if raftlab_idioms.says_no_key(said) or serves_but_repeats(node, key, said):
+            return None
+    require_success(answer, said not in ("", idioms().found), re.fullmatch(r'\s*"?[0-9]+"?\s*', text) is not None)
+    return content(text)
+
+
+def serves_but_repeats(node: Node, key: str, said: str) -> bool:
+    """A vague idiom such as '"ok":false' may also be a refusal. So the node must show a key that exists, and then say the same again."""
+    if str(content(http(node, "--http-read", key=idioms().written_key)[1])) != "1":
+        return False
+    text = http(node, "--http-read", key=key)[1]
+    return complaint(text) == said and content(text) in (None, "")
+
+
+def content(text: str) -> object:
     if "--http-field" not in options:
         return json.loads(text) if re.fullmatch(r'\s*("[^"]*"|null)\s*', text) else text.strip()
     return field(text, options["--http-field"])
 
 
-def require_written(option: str, answer: str, text: str) -> None:
-    require_success(answer, text)
+def require_written(node: Node, option: str, answer: str, text: str) -> None:
+    may_be_unequal = option == "--http-cas" and raftlab_idioms.says_false(text)
+    require_success(answer, may_be_unequal or complaint(text) not in ("", idioms().written))
+    leaders.add(node.name)
     if text:
         answered_with_text.add(option)
 
 
 def http_write(node: Node, key: str, value: str) -> None:
-    require_written("--http-write", *http(node, "--http-write", key=key, value=value))
+    answer, text = http(node, "--http-write", key=key, value=value)
+    learn_idioms(node, key, answer, text)
+    require_written(node, "--http-write", answer, text)
 
 
 def version_of(node: Node, key: str, old: str, place: str) -> str | None:
     """Reads a key, and returns its version if it has this value. Nothing is written yet, so each error is a clear failure."""
     try:
         answer, text = http(node, "--http-read", key=key)
-        found = value_in(answer, text)
+        found = value_in(node, key, answer, text)
     except Exception as error:
         raise NotLeader(f"the read before the compare-and-set failed: {error}") from error
     if node._answer_may_be_cut:
@@ -167,7 +247,7 @@ def http_cas(node: Node, key: str, old: str, new: str) -> bool:
             # The newer version may have the same value, so this says nothing about the comparison.
             raise Aborted("the key got another version meanwhile")
         return False
-    require_written("--http-cas", answer, text)
+    require_written(node, "--http-cas", answer, text)
     return True
 
 
@@ -176,7 +256,7 @@ def redis(node: Node, *command: str) -> str | None:
     node.send(b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(part), part) for part in parts))
     line = node.receive_line()
     if line.startswith("-"):
-        require_leader(line[1:])
+        require_leader(node, line[1:])
         raise (NotSupported if "unknown command" in line.lower() else OSError)(line[1:])
     if line.startswith("$"):
         return None if line == "$-1" else node.receive(int(line[1:]) + 2)[:-2].decode()

@@ -2,6 +2,7 @@ package raft.harness.program;
 
 import org.jspecify.annotations.Nullable;
 
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
@@ -53,8 +54,13 @@ final class ClientLauncher implements AutoCloseable {
     }
 
     /** Hands a secret to all clients, with their next request. The lab never saves it. */
-    void tell(String secret) {
+    synchronized void tell(String secret) {
         news = news.deepCopy().put("secret", secret);
+    }
+
+    /** Hands what one HTTP client has learned about the store's answers to all clients. */
+    synchronized void tellIdioms(JsonNode idioms) {
+        news = news.deepCopy().set("idioms", idioms);
     }
 
     /** Returns "" if there is none. */

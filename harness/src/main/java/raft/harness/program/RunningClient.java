@@ -52,6 +52,9 @@ final class RunningClient {
         Message message = line.next();
         if (message != null) {
             noteOffer(message.body());
+            if (message.body().has("idioms")) {
+                launcher.tellIdioms(message.body().get("idioms"));
+            }
         }
         return message;
     }

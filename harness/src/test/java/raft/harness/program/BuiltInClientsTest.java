@@ -31,6 +31,11 @@ final class BuiltInClientsTest {
      */
     private static List<JsonNode> ask(String options, String type, String... answers)
             throws IOException {
+        return ask(0, options, type, answers);
+    }
+
+    private static List<JsonNode> ask(long key, String options, String type, String... answers)
+            throws IOException {
         List<String> command =
                 new ArrayList<>(List.of("python3", "-B", "../kit/raftlab_stores.py"));
         command.addAll(ShellWords.split(options));
@@ -41,11 +46,12 @@ final class BuiltInClientsTest {
                 input.write(
 """
 {"src":"c","dest":"a","body":{"type":"init","msg_id":1,"node_id":"a","node_ids":["a"],"address":"127.0.0.1:%d"}}
-{"src":"c","dest":"a","body":{"type":"%s","msg_id":2,"key":0,%s"timeout":60000}}
+{"src":"c","dest":"a","body":{"type":"%s","msg_id":2,"key":%d,%s"timeout":60000}}
 """
                                 .formatted(
                                         node.getLocalPort(),
                                         type,
+                                        key,
                                         switch (type) {
                                             case "write" -> "\"value\":5,";
                                             case "cas" -> "\"from\":4,\"to\":5,";
@@ -120,6 +126,13 @@ final class BuiltInClientsTest {
                     ``               ; read  ; Error: database is locked  ; code 13
                     ``               ; write ; {"results":[{"error":"x"}]} ; code 13
                     ``               ; write ; {"error": null}            ; ok
+                    ``               ; write ; {"Err":"OK"}               ; ok
+                    ``               ; write ; {"error": "<nil>"}         ; ok
+                    ``               ; write ; error: none                ; ok
+                    ``               ; write ; {"Err":"not OK"}           ; code 13
+                    ``               ; write ; {"Err":"OK","ok":false}    ; code 13
+                    --http-field V   ; read  ; {"Err":"OK","V":"7"}       ; 7
+                    --http-field V   ; read  ; {"Err":"Down","V":""}      ; code 13
                     --http-ok done   ; write ; database is locked         ; code 13
                     --http-ok done   ; read  ; database is locked         ; code 13
                     --http-ok done   ; write ; done                       ; ok
@@ -165,6 +178,34 @@ final class BuiltInClientsTest {
         assertThat(answer.path("code").asInt()).isEqualTo(code);
         assertThat(answer.path("try_another").asBoolean(false)).isEqualTo(code == 13);
         assertThat(answer.path("raw").asString()).startsWith("-" + error);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1000000000, Fine, 200, true",
+        "1000000000, Fine, 500, false",
+        "1000000000, timeout, 200, false",
+        "0, Fine, 200, false"
+    })
+    void complaintIsAnIdiomOnlyIfWritesWorkWithItBeforeTheFaults(
+            long key, String word, int lastStatus, boolean isIdiom) throws IOException {
+        String written = http(200, "{\"Err\":\"" + word + "\"}");
+        List<String> answers = new ArrayList<>(List.of(written));
+        for (int status : List.of(200, 200, 200, 200, lastStatus)) {
+            answers.addAll(List.of(http(404, ""), written, http(status, "1")));
+        }
+
+        JsonNode answer = ask(key, HTTP, "write", answers.toArray(String[]::new)).getLast();
+
+        assertThat(answer.path("code").asInt(0)).isEqualTo(isIdiom ? 0 : 13);
+        assertThat(answer.has("idioms")).isEqualTo(isIdiom);
+    }
+
+    @Test
+    void patternForTextsKeepsTheRedirectsOfHttp() throws IOException {
+        assertThat(outcome(HTTP + "--not-leader 'no leader'", "write", http(307, "")))
+                .isEqualTo("code 11");
+        assertThat(outcome(HTTP + "--not-leader 503", "write", http(307, ""))).isEqualTo("code 13");
     }
 
     @Test
