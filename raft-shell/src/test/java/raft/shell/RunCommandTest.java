@@ -326,8 +326,8 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=write)
 
         for (String command : List.of(night, "test" + store)) {
             Commands.Ended named = commands.run((command + " --workload cas-register").split(" "));
-            assertThat(named.status()).as("%s", named).isEqualTo(254);
-            assertThat(named.err()).contains("the client has no operation 'cas'");
+            assertThat(named.status()).as("%s", named).isEqualTo(command.equals(night) ? 254 : 2);
+            assertThat(named.out() + named.err()).contains("the client has no operation 'cas'");
         }
     }
 

@@ -63,6 +63,11 @@ public record Offer(Set<String> operations) {
                 .orElse("");
     }
 
+    /** Returns whether the client would serve a workload if it had a compare-and-set. */
+    public boolean lacksOnlyCas(Workload workload) {
+        return sentBy(workload).stream().allMatch(needed -> has(needed) || needed.equals("cas"));
+    }
+
     private String remedy(String needed) {
         String other =
                 has("read") && has("write")

@@ -159,7 +159,10 @@ public final class TestRun {
     private Verdict.@Nullable Violation foundDuringRun;
     private double secondsToFirstOperation = -1;
     private String version = "";
-    private @Nullable Gate noFaults;
+
+    /** Why the run ended before its first operation, without evidence. */
+    private @Nullable Gate obstacle;
+
     private @Nullable Witness witness;
 
     /** Whether a violation ended the run before its time. */
@@ -297,11 +300,17 @@ public final class TestRun {
     /** Fits the workload to a client program. Returns false if that is impossible. */
     private boolean clientServesWorkload(Cluster cluster) {
         Offer offer = cluster.clientSide().offer();
-        refusal = offer == null ? "" : offer.fit(work.workload);
-        if (!refusal.isEmpty()) {
+        String lack = offer == null ? "" : offer.fit(work.workload);
+        if (offer == null || lack.isEmpty()) {
+            return true;
+        }
+        if (offer.lacksOnlyCas(work.workload) && !policy.has(Trait.IS_TRIAL)) {
+            obstacle = new Gate("cas-succeeded", false, lack);
+        } else {
+            refusal = lack;
             fail(refusal);
         }
-        return refusal.isEmpty();
+        return false;
     }
 
     /** Returns the operations that the run will send. */
@@ -368,8 +377,8 @@ public final class TestRun {
 
     /** Returns false if faults were asked for, but the cluster supports none of them. */
     private boolean hasPossibleFault(Cluster cluster) {
-        noFaults = new Planner(work.settings, policy, cluster, progress).noFaultIsPossible();
-        return noFaults == null;
+        obstacle = new Planner(work.settings, policy, cluster, progress).noFaultIsPossible();
+        return obstacle == null;
     }
 
     private void drawPlan(Cluster cluster) throws IOException {
@@ -570,7 +579,7 @@ public final class TestRun {
         long startNanos = System.nanoTime();
         History history = recorded ? history() : null;
         NodeLogs logs = nodeLogs();
-        List<Gate> gates = recorded ? gates() : Stream.ofNullable(noFaults).toList();
+        List<Gate> gates = recorded ? gates() : Stream.ofNullable(obstacle).toList();
         Evidence evidence = new Evidence(history, record, judgments, logs, startMillis);
         Judges.Decision decision = Judges.decide(judges(gates, budget), evidence);
         double checkSeconds = (System.nanoTime() - startNanos) / 1e9;

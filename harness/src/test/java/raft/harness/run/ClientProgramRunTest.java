@@ -12,6 +12,7 @@ import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Offer;
 import raft.harness.faults.FaultChoice;
+import raft.harness.judge.Outcome;
 import raft.harness.report.RawAnswers;
 import raft.harness.report.ReportPage;
 import raft.harness.report.Results;
@@ -72,9 +73,16 @@ final class ClientProgramRunTest {
 
     @Test
     void workloadThatTheClientCannotServeIsRefusedBeforeAnyOperation() {
-        assertThatThrownBy(() -> run("cas-register", "read", "write"))
+        assertThatThrownBy(() -> run("txn-list-append", "read", "write"))
                 .isInstanceOf(Offer.RefusedException.class)
-                .hasMessageContaining("no operation 'cas'");
+                .hasMessageContaining("no operation 'txn'");
+        assertThat(cluster.asked).isEmpty();
+    }
+
+    @Test
+    void casRegisterWithoutCasIsNotEnoughEvidence() throws Exception {
+        assertThat(run("cas-register", "read", "write").verdict())
+                .isEqualTo(Outcome.INSUFFICIENT_EVIDENCE.label());
         assertThat(cluster.asked).isEmpty();
     }
 
