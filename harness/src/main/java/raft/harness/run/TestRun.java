@@ -272,7 +272,7 @@ public final class TestRun {
             }
             try (HistoryWriter history = new HistoryWriter(folder.historyFile(), header(cluster));
                     var answers = new RawAnswers(folder.path())) {
-                interpret(cluster, event -> write(event, history, cluster.clientSide(), answers));
+                interpret(cluster, event -> write(event, history), answers);
             }
         } catch (ClusterException e) {
             fail(String.valueOf(e.getMessage()));
@@ -447,11 +447,13 @@ public final class TestRun {
         }
     }
 
-    private void write(
-            HistoryEvent event, HistoryWriter history, ClientSide clients, RawAnswers answers)
-            throws IOException {
+    private void write(HistoryEvent event, HistoryWriter history) throws IOException {
         history.append(event);
         events.accept(event);
+    }
+
+    private static void saveRawAnswer(HistoryEvent event, ClientSide clients, RawAnswers answers)
+            throws IOException {
         String raw =
                 event.type() == HistoryEvent.Type.INVOKE
                         ? null
@@ -461,23 +463,27 @@ public final class TestRun {
         }
     }
 
-    private void interpret(Cluster cluster, Interpreter.EventLog history)
+    private void interpret(Cluster cluster, Interpreter.EventLog history, RawAnswers answers)
             throws InterruptedException, IOException {
         try (var nodes = new Witness(cluster, folder.path())) {
             witness = nodes;
             Model model = work.workload.profile().judge();
             if (work.workload.profile().isJudgedLive() && speed == 1) {
-                interpretAndCheck(cluster, history, nodes, model);
+                interpretAndCheck(cluster, history, answers, nodes, model);
             } else {
                 // Transactions can be checked only after the run, and a fast run ends soon anyway.
-                interpret(cluster, history, nodes, nodes::isBroken);
+                interpret(cluster, history, answers, nodes, nodes::isBroken);
             }
         }
     }
 
     private void interpretAndCheck(
-            Cluster cluster, Interpreter.EventLog history, Witness nodes, Model model)
-            throws InterruptedException {
+            Cluster cluster,
+            Interpreter.EventLog history,
+            RawAnswers answers,
+            Witness nodes,
+            Model model)
+            throws InterruptedException, IOException {
         var watch = new LiveWatch(model, progress);
         try (watch) {
             BooleanSupplier isOver =
@@ -491,6 +497,7 @@ public final class TestRun {
                         history.append(event);
                         watch.accept(event);
                     },
+                    answers,
                     nodes,
                     isOver);
         } finally {
@@ -502,10 +509,21 @@ public final class TestRun {
      * @param isOver whether the run has shown a violation, so that it can end
      */
     private void interpret(
-            Cluster cluster, Interpreter.EventLog history, Witness nodes, BooleanSupplier isOver)
-            throws InterruptedException {
+            Cluster cluster,
+            Interpreter.EventLog history,
+            RawAnswers answers,
+            Witness nodes,
+            BooleanSupplier isOver)
+            throws InterruptedException, IOException {
         var logs = new NodeLogTail(folder.path());
         var reads = new StaleReads();
+        Interpreter.EventLog judged =
+                event -> {
+                    saveRawAnswer(event, cluster.clientSide(), answers);
+                    appendAll(
+                            waives(Promise.FRESH_READS) ? reads.next(event) : List.of(event),
+                            history);
+                };
         Interpreter interpreter =
                 new Interpreter(
                         cluster,
@@ -517,9 +535,7 @@ public final class TestRun {
                                 work.settings.load().timeout().toMillis() * 1_000_000,
                                 recoveryNanos(),
                                 hasRegisters() && (waives(Promise.FRESH_READS) || plan.isPaced())),
-                        waives(Promise.FRESH_READS)
-                                ? event -> history.append(reads.judged(event))
-                                : history,
+                        judged,
                         new Interpreter.Observer() {
                             @Override
                             public void observed(long timeNanos, List<NodeStatus> statuses)
@@ -550,9 +566,17 @@ public final class TestRun {
             mustProgress &= !cluster.mayRightlyStall();
             exits = cluster.exits();
             warnings = cluster.warnings();
+            appendAll(reads.rest(), history);
         }
         if (stopRequested.getAsBoolean()) {
             fail("the run was interrupted; only the part recorded so far was judged");
+        }
+    }
+
+    private static void appendAll(List<HistoryEvent> events, Interpreter.EventLog history)
+            throws IOException {
+        for (HistoryEvent event : events) {
+            history.append(event);
         }
     }
 

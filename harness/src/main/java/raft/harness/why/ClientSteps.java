@@ -82,6 +82,20 @@ final class ClientSteps {
                 || write.node().isEmpty()) {
             return null;
         }
+        // A cas that fails its comparison was not refused: its entry is in the log.
+        if (write.end().refusedCas() && answer.isRead()) {
+            String dirty =
+                    "%s returned the new value of %s, whose comparison failed. Either the read saw an entry that was not applied, or the answer to the cas was wrong."
+                            .formatted(node, Writes.words(write));
+            return Step.likely(
+                            node,
+                            nanos,
+                            Rules.ANSWERS_AFTER_COMMIT,
+                            dirty,
+                            Concern.READ,
+                            Concern.APPLY)
+                    .about(entry());
+        }
         String error = write.end().error();
         String words =
                 "The client recorded that %s refused %s%s."

@@ -3,6 +3,8 @@ package raft.harness.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.checker.Budget;
 import raft.checker.Checker;
@@ -27,20 +29,13 @@ final class StaleReadsTest {
     private void add(String node, String f, Value key, Value value) {
         for (Type type : List.of(Type.INVOKE, Type.OK)) {
             Value shown = type == Type.INVOKE && f.equals("read") ? Value.NIL : value;
-            events.add(
-                    new HistoryEvent(
-                            events.size(),
-                            events.size(),
-                            0,
-                            type,
-                            f,
-                            key,
-                            shown,
-                            node,
-                            null,
-                            0,
-                            0));
+            add(0, type, node, f, key, shown);
         }
+    }
+
+    private void add(long process, Type type, String node, String f, Value key, Value value) {
+        int index = events.size();
+        events.add(new HistoryEvent(index, index, process, type, f, key, value, node, null, 0, 0));
     }
 
     private void markerIsShownBy(String node) {
@@ -73,6 +68,32 @@ final class StaleReadsTest {
         add("n2", "read", KEY, Value.of(8));
 
         assertThat(isValid()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "write, INVOKE FAIL read, false",
+        "write, INVOKE read FAIL, false",
+        "cas, INVOKE FAIL read, false",
+        "cas, INVOKE read FAIL, false",
+        "write, read INVOKE OK, false",
+        "write, INVOKE read FAIL INVOKE OK, false",
+        "write, INVOKE OK overwrite INVOKE read FAIL, true",
+        "write, INVOKE read overwrite read OK, true",
+        "write, INVOKE read overwrite read INFO, true",
+        "write, INVOKE read overwrite read, true"
+    })
+    void onlyAValueThatMayHaveExistedIsExcused(String f, String steps, boolean isExcused) {
+        Value value = f.equals("cas") ? Value.of(Value.of(6), Value.of(7)) : Value.of(7);
+        for (String step : steps.split(" ", -1)) {
+            switch (step) {
+                case "read" -> add("n2", "read", KEY, Value.of(7));
+                case "overwrite" -> add("n1", "write", KEY, Value.of(8));
+                default -> add(1, Type.valueOf(step), "n1", f, KEY, value);
+            }
+        }
+
+        assertThat(isValid()).isEqualTo(isExcused);
     }
 
     @Test
