@@ -87,13 +87,7 @@ final class ClientSteps {
             String dirty =
                     "%s returned the new value of %s, whose comparison failed. Either the read saw an entry that was not applied, or the answer to the cas was wrong."
                             .formatted(node, Writes.words(write));
-            return Step.likely(
-                            node,
-                            nanos,
-                            Rules.ANSWERS_AFTER_COMMIT,
-                            dirty,
-                            Concern.READ,
-                            Concern.APPLY)
+            return Step.likely(node, nanos, Rules.ANSWERS, dirty, Concern.READ, Concern.APPLY)
                     .about(entry());
         }
         String error = write.end().error();
