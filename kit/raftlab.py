@@ -171,7 +171,7 @@ class Node:
         import raftlab_http
         answer = raftlab_http.request(self.host, self.port, method, path, body, headers or {})
         self.answer_headers = answer.headers
-        self._raw = raftlab_http.without_secrets(f"{answer.status} {answer.text}").encode()[:_RAW_BYTES_MAX]
+        self._raw = f"{answer.status} {answer.text}".encode()[:_RAW_BYTES_MAX]
         self._answer_may_be_cut = answer.status // 100 == 2 and not answer.text and not answer.has_length
         return answer.status, answer.text
 
@@ -333,8 +333,6 @@ def serve(**functions: Any) -> None:
             answer = _decoded(known["decode"], request["bytes"])
         elif callable(known.get(request["type"])):
             answer = _answer(known[request["type"]], node, request, traffic)
-            if "text" in answer and "raftlab_http" in sys.modules:
-                answer["text"] = sys.modules["raftlab_http"].without_secrets(answer["text"])
             if node._idioms:
                 answer["idioms"], node._idioms = node._idioms, []
             if node._raw:

@@ -10,8 +10,6 @@ from typing import NamedTuple
 # The lab has checked that each line is a header.
 _SECRET_HEADERS = {name.strip(): value.strip() for line in os.environ.get("RAFT_HTTP_HEADERS", "").splitlines()
                    for name, colon, value in [line.partition(":")] if colon}
-# A shorter word, such as "Bearer" or "1", is no secret, and hiding it would garble answers.
-_SECRET_LENGTH_MIN = 8
 
 
 class _WholeLines(io.BufferedReader):
@@ -35,14 +33,6 @@ class Answer(NamedTuple):
     text: str
     headers: dict[str, str]
     has_length: bool  # Without a length, nothing shows that the answer is complete.
-
-
-def without_secrets(text: str) -> str:
-    """A store may repeat a token in its answer, which the lab saves."""
-    for word in " ".join(_SECRET_HEADERS.values()).split():
-        if len(word) >= _SECRET_LENGTH_MIN:
-            text = text.replace(word, "***")
-    return text
 
 
 def request(host: str, port: int, method: str, path: str, body: str | None, headers: dict[str, str]) -> Answer:

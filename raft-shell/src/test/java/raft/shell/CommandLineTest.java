@@ -48,6 +48,7 @@ final class CommandLineTest {
                 "test --client x | need --compose FILE",
                 "test --compose x.yml | --compose needs --client PROGRAM",
                 "test --env A=1 --cluster sim | need containers",
+                "test --env UNSET_TOKEN | export UNSET_TOKEN",
                 "test --system etcd --workload queue | use --workload register",
                 "test --plan /nowhere/plan.json | /nowhere/plan.json does not exist",
                 "test --output xml | expected one of [TEXT, JSON] (case-insensitive) but was 'xml'",

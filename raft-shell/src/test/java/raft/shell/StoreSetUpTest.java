@@ -121,6 +121,31 @@ raftlab.serve(read=get, write=lambda node, key, value: get(node, f"{key}={value}
     }
 
     @Test
+    void secretVariableIsJudgedInClearButNeitherSavedNorPrinted() throws Exception {
+        String store =
+                STORE.replace(
+                        "log = open", "print('login', os.environ['DB_PASSWORD'])\nlog = open");
+        Path project = projectWith(store.replace("\"db-0\"", "'n1'"));
+        CommandRun test =
+                start(
+                        "test",
+                        project,
+                        "test --faults none --time-limit 1s --no-self-test --store runs --env"
+                                + " DB_PASSWORD=swordfish --log-failure login.[a-z]");
+
+        assertThat(test.awaitEnd()).as("%s", test.out()).isEqualTo(1);
+        assertThat(test.out())
+                .contains("login ***", "--env DB_PASSWORD ")
+                .doesNotContain("swordfish");
+        for (String file :
+                List.of("test.json", "results.json", "report.html", "nodes/n1/node.log")) {
+            assertThat(project.resolve("runs/latest/" + file))
+                    .content()
+                    .doesNotContain("swordfish");
+        }
+    }
+
+    @Test
     @Tag("nightly")
     void nodeThatEndsAtItsSecondStartIsNamedWithItsLastWords() throws Exception {
         String locks =

@@ -20,9 +20,6 @@ public interface ClientSide {
     /** Says that a node's process has been started again. It returns at once. */
     default void restarted(String node) {}
 
-    /** Removes the clients' secrets from the run's files. Call it when the nodes have ended. */
-    default void hideSecrets() {}
-
     /** Returns sentences about work of the client that has not succeeded. */
     default List<String> warnings() {
         return List.of();

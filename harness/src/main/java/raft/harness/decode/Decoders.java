@@ -14,6 +14,7 @@ public final class Decoders {
     private final @Nullable PrivateEncoding own;
     private final Payloads payloads;
     private final Protos protos;
+    private final List<String> tokens;
 
     /**
      * @param projects folders that may hold the program's .proto files; they are searched when the
@@ -21,6 +22,12 @@ public final class Decoders {
      * @param own the user's decoder, which gets only what the others cannot read
      */
     public Decoders(List<Path> projects, @Nullable PrivateEncoding own) {
+        this(projects, own, List.of());
+    }
+
+    /** Creates decoders that mask these secret tokens in each message. */
+    public Decoders(List<Path> projects, @Nullable PrivateEncoding own, List<String> tokens) {
+        this.tokens = List.copyOf(tokens);
         this.own = own;
         this.payloads = new Payloads(own);
         this.protos = new Protos(projects);
@@ -37,7 +44,7 @@ public final class Decoders {
         Direction.Group values =
                 (buffer, at) -> valueReaders(() -> new Input(buffer, at), new Link());
         Direction direction =
-                new Direction(Side.CALLER, List.of(values, this::ownReader), listener);
+                new Direction(Side.CALLER, List.of(values, this::ownReader), masking(listener));
         guarded(
                 direction,
                 () -> {
@@ -51,7 +58,11 @@ public final class Decoders {
                 (buffer, at) -> streamReaders(() -> new Input(buffer, at), side, link);
         Direction.Group greeted =
                 (buffer, at) -> at == 0 ? greetedReaders(buffer, link) : List.of();
-        return new Direction(side, List.of(plain, this::ownReader, greeted), listener);
+        return new Direction(side, List.of(plain, this::ownReader, greeted), masking(listener));
+    }
+
+    private Connection.Listener masking(Connection.Listener listener) {
+        return tokens.isEmpty() ? listener : new TokenFilter(tokens, listener);
     }
 
     private List<Reader> streamReaders(Supplier<Input> inputs, Side side, Link link) {

@@ -456,7 +456,6 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
         injector.close();
         statuses.close();
         hosts.close();
-        clientSide().hideSecrets();
     }
 
     private void closeClients() {

@@ -2,6 +2,8 @@ package raft.harness.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.Secrets;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -19,6 +21,7 @@ import java.util.TreeMap;
  */
 final class ClientLauncher implements AutoCloseable {
     private final Program program;
+    private final Secrets secrets;
     private final SortedMap<String, String> addresses = new TreeMap<>();
 
     /** What clients may know beyond their own node. It is replaced, and never changed. */
@@ -29,6 +32,11 @@ final class ClientLauncher implements AutoCloseable {
     private boolean closed;
 
     ClientLauncher(Program program, Map<String, InetSocketAddress> nodes) {
+        this(program, nodes, new Secrets());
+    }
+
+    ClientLauncher(Program program, Map<String, InetSocketAddress> nodes, Secrets secrets) {
+        this.secrets = secrets;
         this.program = program;
         nodes.forEach(
                 (name, at) ->
@@ -55,6 +63,7 @@ final class ClientLauncher implements AutoCloseable {
 
     /** Hands a secret to all clients, with their next request. The lab never saves it. */
     synchronized void tell(String secret) {
+        secrets.add(secret);
         news = news.deepCopy().put("secret", secret);
     }
 
@@ -63,9 +72,8 @@ final class ClientLauncher implements AutoCloseable {
         news = news.deepCopy().set("idioms", idioms);
     }
 
-    /** Returns "" if there is none. */
-    String secret() {
-        return news.path("secret").asString("");
+    Secrets secrets() {
+        return secrets;
     }
 
     ObjectNode news() {

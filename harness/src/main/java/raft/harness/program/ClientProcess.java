@@ -38,7 +38,11 @@ final class ClientProcess {
         Thread.ofPlatform()
                 .name("client-" + node)
                 .daemon(true)
-                .start(() -> listener.ended(run(node)));
+                .start(() -> listener.ended(masked(run(node))));
+    }
+
+    private Problem masked(Problem problem) {
+        return new Problem(launcher.secrets().mask(problem.words()), problem.isLasting());
     }
 
     private Problem run(String node) {

@@ -2,10 +2,13 @@ package raft.harness.program;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.files.JsonStrings;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -56,7 +59,19 @@ final class RunningClient {
                 launcher.tellIdioms(message.body().get("idioms"));
             }
         }
-        return message;
+        return message == null || launcher.secrets().isEmpty() ? message : masked(message);
+    }
+
+    private Message masked(Message message) {
+        ObjectNode body = (ObjectNode) message.body().deepCopy();
+        for (String field : List.of("text", "raw")) {
+            if (body.has(field)) {
+                body.set(field, JsonStrings.map(body.get(field), launcher.secrets()::mask));
+            }
+        }
+        return body.equals(message.body())
+                ? message
+                : Message.of(message.from(), message.to(), body);
     }
 
     private synchronized void noteOffer(JsonNode body) {

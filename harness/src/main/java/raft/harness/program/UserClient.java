@@ -10,6 +10,7 @@ import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Offer;
 import raft.harness.decode.PrivateEncoding;
 import raft.harness.files.FileTools;
+import raft.harness.files.Secrets;
 import raft.harness.system.Operator;
 import raft.harness.system.SystemClients;
 
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * How the lab talks to a store for which the user has written a client program: operations, status,
@@ -43,7 +43,7 @@ public final class UserClient {
 
     private final @Nullable LeaderQuestion leader;
     private volatile @Nullable ClientDecoder decoder;
-    private volatile @Nullable ClientLauncher latest;
+    private Secrets secrets = new Secrets();
     private Path folder = Path.of("");
     private List<String> functions = List.of();
     private Consumer<String> remarks = _ -> {};
@@ -60,6 +60,7 @@ public final class UserClient {
     public UserClient(Program client, @Nullable String leader, boolean infersLeader)
             throws IOException {
         this.headers = SecretHeaders.ofEnvironment();
+        headers.values().forEach(secrets::add);
         this.infersLeader = infersLeader;
         this.client = client;
         this.leader = leader == null ? null : new LeaderQuestion(leader, headers);
@@ -102,27 +103,15 @@ public final class UserClient {
 
     /** Opens the clients. Their {@code awaitAnswers} also finds out how to ask for the status. */
     public SystemClients clients(Map<String, InetSocketAddress> nodes, Consumer<Completion> sink) {
-        Clients clients = new Clients(nodes, sink);
-        latest = clients.starter;
-        return clients;
+        return new Clients(nodes, sink);
     }
 
-    /** Removes the secrets from the run's files. Call it when the nodes have ended. */
-    public void hideSecrets() {
-        ClientLauncher used = latest;
-        if (used == null) {
-            return;
-        }
-        try {
-            Secrets.hide(
-                    Stream.concat(headers.values().stream(), Stream.of(used.secret())).toList(),
-                    folder);
-        } catch (IOException e) {
-            remarks.accept(
-                    "warning: the run's files may still contain a secret ("
-                            + e
-                            + "); do not share them");
-        }
+    /**
+     * Adds the clients' secrets to those of a run, and masks all of them in the clients' errors.
+     */
+    public void shareSecrets(Secrets ofRun) {
+        secrets = ofRun;
+        headers.values().forEach(secrets::add);
     }
 
     /** The client programs for operations, for the status and for administrative requests. */
@@ -133,7 +122,7 @@ public final class UserClient {
         private final ClientStatus asking;
 
         Clients(Map<String, InetSocketAddress> nodes, Consumer<Completion> sink) {
-            this.starter = new ClientLauncher(client.inside(launcher), nodes);
+            this.starter = new ClientLauncher(client.inside(launcher), nodes, secrets);
             this.programs =
                     new ClientPrograms(
                             starter, folder.resolve("clients"), functions, sink, remarks);
@@ -209,11 +198,6 @@ public final class UserClient {
         @Override
         public void restarted(String node) {
             programs.restarted(node);
-        }
-
-        @Override
-        public void hideSecrets() {
-            UserClient.this.hideSecrets();
         }
 
         @Override

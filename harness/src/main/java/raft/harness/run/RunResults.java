@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.EventLine;
 import raft.checker.Verdict;
 import raft.harness.faults.FaultOutcome;
+import raft.harness.files.JsonStrings;
+import raft.harness.files.Secrets;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judges;
@@ -18,7 +20,12 @@ import raft.harness.judge.RunRecord;
 import raft.harness.judge.Silences;
 import raft.harness.report.Results;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,9 +35,14 @@ import java.util.stream.Stream;
 
 /** Puts the verdict and the numbers of a run into the form of results.json. */
 final class RunResults {
+    /** The annotations leave out empty lists, which would come back as null. */
+    private static final JsonMapper COPIER =
+            JsonMapper.builder().disable(MapperFeature.USE_ANNOTATIONS).build();
+
     private final Evidence evidence;
     private final RunRecord record;
     private final Judges.Decision decision;
+    private final Secrets secrets;
 
     /** What the results say besides the evidence and the verdict; see {@link Results}. */
     record Facts(
@@ -49,7 +61,8 @@ final class RunResults {
             double secondsToFirstOperation,
             double checkSeconds) {}
 
-    RunResults(Evidence evidence, Judges.Decision decision) {
+    RunResults(Evidence evidence, Judges.Decision decision, Secrets secrets) {
+        this.secrets = secrets;
         this.evidence = evidence;
         this.record = evidence.record();
         this.decision = decision;
@@ -84,7 +97,27 @@ final class RunResults {
                 .toList();
     }
 
+    /** Returns the results, without the secrets that the judges have quoted. */
     Results results(Facts run) {
+        Results results = unmasked(run);
+        if (secrets.isEmpty()) {
+            return results;
+        }
+        JsonNode clear = COPIER.valueToTree(results);
+        // Programs read these, and the labels, which have no spaces.
+        List<String> exact = new ArrayList<>(List.of(results.run(), results.repeat()));
+        results.brokenRules().forEach(broken -> exact.add(broken.rule()));
+        JsonNode masked =
+                JsonStrings.map(
+                        clear,
+                        text ->
+                                exact.contains(text) || !text.contains(" ")
+                                        ? text
+                                        : secrets.mask(text));
+        return masked.equals(clear) ? results : COPIER.treeToValue(masked, Results.class);
+    }
+
+    private Results unmasked(Facts run) {
         Verdict verdict = decision.checked();
         Verdict.Explanation explanation =
                 verdict instanceof Verdict.Violation violation ? violation.explanation() : null;

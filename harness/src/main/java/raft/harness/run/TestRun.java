@@ -11,6 +11,7 @@ import raft.checker.history.HistoryHeader;
 import raft.checker.history.HistoryIndex;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.HistoryWriter;
+import raft.checker.history.Value;
 import raft.checker.model.Model;
 import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Cluster;
@@ -22,6 +23,8 @@ import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.files.FileFormat;
+import raft.harness.files.Scrubber;
+import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Evidence;
 import raft.harness.judge.Gate;
@@ -92,6 +95,7 @@ public final class TestRun {
      * @param events receives each event of the history, after it was recorded
      * @param stopRequested returns true if the run should end early
      * @param searchGates the gates of a search that came before the run; they count for its verdict
+     * @param secrets what the run must neither save nor print
      */
     public record Control(
             Path root,
@@ -99,7 +103,8 @@ public final class TestRun {
             Consumer<String> progress,
             Consumer<HistoryEvent> events,
             BooleanSupplier stopRequested,
-            List<Gate> searchGates) {}
+            List<Gate> searchGates,
+            Secrets secrets) {}
 
     /** Settings, and the workload that was made from them. */
     private record Work(Settings settings, Workload workload) {
@@ -154,6 +159,7 @@ public final class TestRun {
     private final Consumer<HistoryEvent> events;
     private final BooleanSupplier stopRequested;
     private final List<Gate> searchGates;
+    private final Secrets secrets;
     private final List<Judgment> judgments = new ArrayList<>();
     private RunRecord record = new RunRecord();
     private Verdict.@Nullable Violation foundDuringRun;
@@ -192,7 +198,8 @@ public final class TestRun {
         this.plan = Objects.requireNonNullElse(settings.plan(), FaultPlan.NONE);
         this.drawsPlan = settings.plan() == null;
         this.folder = folder;
-        this.progress = control.progress;
+        this.secrets = control.secrets;
+        this.progress = line -> control.progress.accept(secrets.mask(line));
         this.events = control.events;
         this.stopRequested = control.stopRequested;
         this.searchGates = control.searchGates;
@@ -232,12 +239,19 @@ public final class TestRun {
         folder.save("test.json", FileFormat.TEST, run.parameters());
         folder.save("plan.json", FileFormat.PLAN, PlanFile.document(run.plan, null));
         folder.setRunning(true);
+        NodeLogs logs;
         try {
             run.execute(starter);
+            // A mask could hide a crash, or a line that --log-failure names.
+            logs = run.nodeLogs();
         } finally {
+            Scrubber.scrub(
+                    folder.path(),
+                    run.secrets,
+                    line -> control.progress.accept("warning: " + line));
             folder.setRunning(false);
         }
-        Results results = run.judge(Files.exists(folder.historyFile()), control.budget);
+        Results results = run.judge(Files.exists(folder.historyFile()), logs, control.budget);
         if (!run.refusal.isEmpty()) {
             throw new Offer.RefusedException(run.refusal);
         }
@@ -517,8 +531,10 @@ public final class TestRun {
             throws InterruptedException, IOException {
         var logs = new NodeLogTail(folder.path());
         var reads = new StaleReads();
+        boolean hasClientProgram = cluster.clientSide().offer() != null;
         Interpreter.EventLog judged =
-                event -> {
+                received -> {
+                    HistoryEvent event = hasClientProgram ? masked(received) : received;
                     saveRawAnswer(event, cluster.clientSide(), answers);
                     appendAll(
                             waives(Promise.FRESH_READS) ? reads.next(event) : List.of(event),
@@ -573,6 +589,15 @@ public final class TestRun {
         }
     }
 
+    /**
+     * A client program gets only numbers to write, so a text is as wrong with a mask as without.
+     */
+    private HistoryEvent masked(HistoryEvent event) {
+        return event.f().equals("read") && event.value() instanceof Value.Text(String text)
+                ? event.as(event.f(), event.key(), Value.of(secrets.mask(text)))
+                : event;
+    }
+
     private static void appendAll(List<HistoryEvent> events, Interpreter.EventLog history)
             throws IOException {
         for (HistoryEvent event : events) {
@@ -596,19 +621,18 @@ public final class TestRun {
         judgments.add(Judgment.error(reason));
     }
 
-    private Results judge(boolean recorded, Budget budget) {
+    private Results judge(boolean recorded, @Nullable NodeLogs logs, Budget budget) {
         if (record.invokedCount() > 0) {
             progress.accept("checking " + record.invokedCount() + " operations");
         }
         long startNanos = System.nanoTime();
         History history = recorded ? history() : null;
-        NodeLogs logs = nodeLogs();
         List<Gate> gates = recorded ? gates() : Stream.ofNullable(obstacle).toList();
         Evidence evidence = new Evidence(history, record, judgments, logs, startMillis);
         Judges.Decision decision = Judges.decide(judges(gates, budget), evidence);
         double checkSeconds = (System.nanoTime() - startNanos) / 1e9;
         Results results =
-                new RunResults(evidence, decision)
+                new RunResults(evidence, decision, secrets)
                         .results(
                                 new RunResults.Facts(
                                         folder.path(),

@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.docker.engine.DockerOptions;
 import raft.harness.files.FileTools;
+import raft.harness.files.SecretVariables;
+import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
 import raft.harness.host.Equipment;
 import raft.harness.plan.NodeChoice;
@@ -133,6 +135,13 @@ public record Choice(
                     shutdown == null ? Equipment.SHUTDOWN_MILLIS : shutdown.toMillis());
         }
 
+        /** Returns the secrets with which a run begins. */
+        public Secrets newSecrets() {
+            var secrets = new Secrets();
+            secrets.addVariables(environment);
+            return secrets;
+        }
+
         boolean isGiven() {
             return !words().isEmpty();
         }
@@ -154,7 +163,7 @@ public record Choice(
             if (skipsSelfTest) {
                 words.add("--no-self-test");
             }
-            return words;
+            return SecretVariables.withoutValues(words);
         }
     }
 

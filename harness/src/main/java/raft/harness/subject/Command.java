@@ -164,16 +164,9 @@ final class Command implements Subject {
     public Cluster start(Setup setup) throws IOException {
         UserClient user = client();
         user.record(setup.folder(), setup.functions(), setup.progress());
-        try {
-            return start(setup, user);
-        } catch (IOException | RuntimeException e) {
-            user.hideSecrets();
-            throw e;
-        }
-    }
-
-    private Cluster start(Setup setup, UserClient user) throws IOException {
+        user.shareSecrets(setup.secrets());
         List<LocalNode> nodes = localNodes(setup.members());
+        nodes.forEach(node -> setup.secrets().addVariables(node.environment()));
         Forwarding.Mode mode =
                 templates().anyMatch(text -> text.contains("{host}"))
                         ? Forwarding.Mode.HOSTS

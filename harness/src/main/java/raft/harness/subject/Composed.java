@@ -64,17 +64,13 @@ final class Composed extends InContainers {
     public Cluster start(Setup setup) throws IOException {
         services.record(setup.folder(), setup.functions(), setup.progress());
         Path project = Objects.requireNonNull(file.toAbsolutePath().getParent());
-        try {
-            return DockerCluster.start(
-                    options(services, setup),
-                    Wiretaps.equipment(choice(), setup, user, project, Tempo.TRUE),
-                    null,
-                    setup.folder(),
-                    setup.progress());
-        } catch (IOException | RuntimeException e) {
-            user.hideSecrets();
-            throw e;
-        }
+        user.shareSecrets(setup.secrets());
+        return DockerCluster.start(
+                options(services, setup),
+                Wiretaps.equipment(choice(), setup, user, project, Tempo.TRUE),
+                null,
+                setup.folder(),
+                setup.progress());
     }
 
     @Override

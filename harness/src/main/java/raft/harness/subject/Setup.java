@@ -1,6 +1,7 @@
 package raft.harness.subject;
 
 import raft.harness.faults.Needs;
+import raft.harness.files.Secrets;
 import raft.harness.plan.Haste;
 import raft.harness.plan.SimOptions;
 
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
  * @param folder the run's folder
  * @param progress receives sentences for the user
  * @param haste only for nodes of this machine
+ * @param secrets the start adds those that it learns; the caller scrubs the folder at the end
  */
 public record Setup(
         String runId,
@@ -33,4 +35,5 @@ public record Setup(
         Map<String, String> environment,
         Path folder,
         Consumer<String> progress,
-        Haste haste) {}
+        Haste haste,
+        Secrets secrets) {}

@@ -32,7 +32,7 @@ final class Wiretaps {
         return plain.with(
                 new Wiretap(
                         Names.find(List.of(project)),
-                        new Decoders(List.of(project), user.decoder()),
+                        new Decoders(List.of(project), user.decoder(), setup.secrets().tokens()),
                         setup.folder(),
                         user::isToldRoles,
                         tempo),

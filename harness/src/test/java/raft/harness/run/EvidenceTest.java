@@ -18,6 +18,7 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
+import raft.harness.files.Secrets;
 import raft.harness.plan.Load;
 import raft.harness.plan.Policy;
 import raft.harness.report.Results;
@@ -74,7 +75,7 @@ final class EvidenceTest {
                 parameters.origin(),
                 (_, _) -> cluster,
                 new TestRun.Control(
-                        root, Budget.DEFAULT, _ -> {}, _ -> {}, () -> false, List.of()));
+                        root, Budget.DEFAULT, _ -> {}, _ -> {}, () -> false, List.of(), new Secrets()));
     }
 
     private static List<String> failedGates(Results results) {

@@ -3,6 +3,7 @@ package raft.harness.run;
 import raft.checker.Budget;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
+import raft.harness.files.Secrets;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Load;
 import raft.harness.plan.Policy;
@@ -103,6 +104,6 @@ public final class Runs {
                 policy,
                 given.origin(),
                 starter,
-                new TestRun.Control(root, budget, progress, _ -> {}, stop, List.of()));
+                new TestRun.Control(root, budget, progress, _ -> {}, stop, List.of(), new Secrets()));
     }
 }

@@ -241,7 +241,7 @@ public final class LookCommands {
             if (!Files.exists(file)) {
                 throw new UsageException(name + " has not written anything yet");
             }
-            List<String> lines = Files.readAllLines(file);
+            List<String> lines = session().secrets().mask(Files.readString(file)).lines().toList();
             long at = Files.size(file);
             sayLast(lines);
             try {
@@ -302,7 +302,7 @@ public final class LookCommands {
                 byte[] fresh = new byte[(int) Math.min(1 << 20, size - from)];
                 in.seek(from);
                 in.readFully(fresh);
-                out().print(new String(fresh, StandardCharsets.UTF_8));
+                out().print(session().secrets().mask(new String(fresh, StandardCharsets.UTF_8)));
                 out().flush();
                 return from + fresh.length;
             }

@@ -12,6 +12,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.faults.Needs;
+import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
 import raft.harness.plan.Haste;
 import raft.harness.plan.SimOptions;
@@ -41,6 +42,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** {@code up}: starts the cluster of the shell. */
@@ -299,6 +301,8 @@ public final class UpCommand extends Verb implements ProjectFile.User {
         if (electionTimeout != null) {
             environment.put("RAFT_ELECTION_TIMEOUT_MS", Long.toString(electionTimeout.toMillis()));
         }
+        Secrets secrets = session().secrets();
+        Consumer<String> told = isSeeded(subject) ? session()::announce : this::progress;
         Cluster started =
                 subject.start(
                         new Setup(
@@ -311,8 +315,9 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                                 plain ? Needs.NONE : Needs.ALL,
                                 environment,
                                 folder,
-                                isSeeded(subject) ? session()::announce : this::progress,
-                                Haste.NONE));
+                                line -> told.accept(secrets.mask(line)),
+                                Haste.NONE,
+                                secrets));
         return _ -> started;
     }
 

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryHeader;
 import raft.harness.cluster.Cluster;
 import raft.harness.files.FileFormat;
+import raft.harness.files.Scrubber;
+import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
 import raft.harness.run.Parameters;
 import raft.harness.run.RunFolder;
@@ -78,6 +80,8 @@ public final class Session implements AutoCloseable {
 
     /** The folder of a run that other processes can follow. */
     private @Nullable RunFolder followable;
+
+    private volatile Secrets secrets = new Secrets();
 
     private final AtomicReference<@Nullable Runnable> onInterrupt = new AtomicReference<>();
     private volatile Runnable showAtOnce = () -> {};
@@ -254,8 +258,10 @@ public final class Session implements AutoCloseable {
                                         : Parameters.Source.here(subject.arguments())),
                         nodes.size(),
                         seed));
+        secrets = subject == null ? new Secrets() : subject.choice().nodes().newSecrets();
         LiveCluster taken =
-                maker.make(
+                make(
+                        maker,
                         folder.path(),
                         new HistoryHeader(
                                 HistoryHeader.SCHEMA, run, "shell", "store", nodes, seed));
@@ -267,6 +273,30 @@ public final class Session implements AutoCloseable {
         }
         note(began.command());
         return taken;
+    }
+
+    private LiveCluster make(FolderMaker maker, Path folder, HistoryHeader header)
+            throws IOException {
+        try {
+            return maker.make(folder, header);
+        } catch (IOException | RuntimeException e) {
+            scrub(folder);
+            // The error may quote a node's last words.
+            String words = String.valueOf(e.getMessage());
+            if (!secrets.mask(words).equals(words)) {
+                throw new IOException(secrets.mask(words), e);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the secrets of the latest cluster. */
+    public Secrets secrets() {
+        return secrets;
+    }
+
+    private void scrub(Path folder) {
+        Scrubber.scrub(folder, secrets, line -> announce(News.warning(line)));
     }
 
     /**
@@ -338,6 +368,7 @@ public final class Session implements AutoCloseable {
         if (up != null) {
             keep(up, bug);
             up.close();
+            scrub(up.folder());
         }
         RunFolder folder = followable;
         followable = null;

@@ -2,6 +2,8 @@ package raft.shell.repl;
 
 import picocli.CommandLine;
 
+import raft.harness.files.SecretVariables;
+import raft.harness.files.ShellWords;
 import raft.shell.command.Crashes;
 import raft.shell.command.Dialect;
 import raft.shell.command.ExitStatus;
@@ -49,6 +51,13 @@ public final class Engine {
         return line(line, false);
     }
 
+    private static String withoutSecrets(String line, List<List<String>> commands) {
+        List<List<String>> shown = commands.stream().map(SecretVariables::withoutValues).toList();
+        return shown.equals(commands)
+                ? line
+                : String.join("; ", shown.stream().map(ShellWords::line).toList());
+    }
+
     private int line(String line, boolean keepGoing) {
         List<List<String>> commands;
         try {
@@ -59,7 +68,7 @@ public final class Engine {
             return ExitStatus.USAGE;
         }
         if (!commands.isEmpty()) {
-            session.note(line.strip());
+            session.note(withoutSecrets(line.strip(), commands));
         }
         int worst = 0;
         for (List<String> words : commands) {

@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 import raft.harness.subject.Choice;
 import raft.shell.command.DurationOption;
 import raft.shell.command.SizeOption;
+import raft.shell.live.UsageException;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,9 @@ import java.util.regex.Pattern;
 
 /** The option {@code --run}, and those that go with it. */
 public class RunOptions {
+    /** The value of {@code --env NAME}. No real value can have this character. */
+    static final String INHERITED = "\0";
+
     @Option(
             names = "--run",
             paramLabel = "COMMAND",
@@ -37,8 +41,11 @@ public class RunOptions {
 
     @Option(
             names = "--env",
-            paramLabel = "K=V",
-            description = "environment variable for all nodes; repeatable")
+            paramLabel = "K[=V]",
+            mapFallbackValue = INHERITED,
+            description =
+                    "environment variable for all nodes, without V from your environment;"
+                            + " repeatable")
     Map<String, String> environment = new LinkedHashMap<>();
 
     @Option(
@@ -122,9 +129,21 @@ public class RunOptions {
                 nodes());
     }
 
+    private static String inherited(String name) {
+        String value = System.getenv(name);
+        if (value == null) {
+            throw new UsageException(
+                    "--env %1$s takes its value from your environment, which has none; export %1$s, or write --env %1$s=VALUE"
+                            .formatted(name));
+        }
+        return value;
+    }
+
     final Choice.Nodes nodes() {
+        Map<String, String> values = new LinkedHashMap<>(environment);
+        values.replaceAll((name, value) -> value.equals(INHERITED) ? inherited(name) : value);
         return new Choice.Nodes(
-                environment,
+                values,
                 startup,
                 shutdown,
                 logFailures.stream().map(Pattern::pattern).toList(),

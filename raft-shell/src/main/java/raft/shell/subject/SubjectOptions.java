@@ -175,6 +175,8 @@ public class SubjectOptions extends RunOptions {
                 .parseArgs(
                         RelativePaths.rebased(words, Path.of(source.path("folder").asString("")))
                                 .toArray(String[]::new));
+        // A guest starts no nodes, so it does not need their secrets.
+        options.environment.values().removeIf(INHERITED::equals);
         Choice choice = options.choice(List.of());
         if (!choice.isOwnNode()) {
             consent.accept(ShellWords.line(words));

@@ -61,11 +61,13 @@ final class ClientSurvey {
                             Map.of(),
                             folder,
                             _ -> {},
-                            Haste.NONE);
+                            Haste.NONE,
+                            subject.choice().nodes().newSecrets());
             try (Cluster cluster = start(subject, setup, stop)) {
                 return cluster.clientSide().offer();
             } catch (IOException e) {
-                progress.accept("That failed: " + e.getMessage());
+                progress.accept(
+                        "That failed: " + setup.secrets().mask(String.valueOf(e.getMessage())));
                 return null;
             } finally {
                 FileTools.deleteTree(folder);

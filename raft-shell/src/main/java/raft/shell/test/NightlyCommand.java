@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import raft.harness.files.SecretVariables;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.nightly.Cell;
@@ -181,7 +182,12 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
         Runtime.getRuntime().addShutdownHook(hook);
         try (ProgressLine line = ProgressLine.onStandardError(histories.err(), "")) {
             NightSummary summary =
-                    Night.run(histories.root(), options, fresh, this::launch, new Screen(line));
+                    Night.run(
+                            histories.root(),
+                            options,
+                            fresh,
+                            (arguments, log, limit) -> launch(subject, arguments, log, limit),
+                            new Screen(line));
             line.clear();
             status = summary.exitStatus();
             if (summary.finished()) {
@@ -343,12 +349,16 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
         }
     }
 
-    private Night.Finished launch(List<String> arguments, Path log, Duration limit)
+    private Night.Finished launch(Subject subject, List<String> arguments, Path log, Duration limit)
             throws IOException, InterruptedException {
-        Process process =
-                new ProcessBuilder(OwnProcess.command(arguments))
-                        .redirectError(log.toFile())
-                        .start();
+        var builder = new ProcessBuilder(OwnProcess.command(arguments));
+        // The arguments have only the names of secret variables.
+        for (var variable : subject.choice().nodes().environment().entrySet()) {
+            if (SecretVariables.isSecret(variable.getKey(), variable.getValue())) {
+                builder.environment().put(variable.getKey(), variable.getValue());
+            }
+        }
+        Process process = builder.redirectError(log.toFile()).start();
         running = process;
         if (stop.get()) {
             // If Ctrl-C came before `running` was set, the shutdown hook has not ended the test.

@@ -12,6 +12,7 @@ import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Needs;
+import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Hard;
@@ -68,6 +69,7 @@ final class OneTest {
 
     private final Policy policy;
     private final Haste haste;
+    private final Secrets secrets;
     private final Consumer<HistoryEvent> events;
     private Tried.Start start = Tried.Start.FAILED;
 
@@ -87,6 +89,7 @@ final class OneTest {
         this.request = request;
         this.settings = settings;
         this.subject = request.subject();
+        this.secrets = subject.choice().nodes().newSecrets();
         this.program = request.program();
         this.hasScenario = subject.isVirtual() || program != null;
     }
@@ -119,7 +122,7 @@ final class OneTest {
                             origin(),
                             (folder, told) -> start(setup(simulation, folder, told), stop),
                             new TestRun.Control(
-                                    root, budget, progress, events, isStopped, searchGates));
+                                    root, budget, progress, events, isStopped, searchGates, secrets));
             if (hasScenario) {
                 OwnPrograms.ofUser().add(subject.choice().simulatedNodes());
                 keepScenario(results, simulation, isStopped.getAsBoolean());
@@ -188,7 +191,8 @@ final class OneTest {
                 Map.of(),
                 folder,
                 progress,
-                haste);
+                haste,
+                secrets);
     }
 
     private Cluster start(Setup setup, Stopping stop) throws TestRun.ClusterException {

@@ -10,6 +10,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
+import raft.harness.files.SecretVariables;
 import raft.harness.files.ShellWords;
 import raft.harness.shards.Parcel;
 import raft.harness.shards.Shard;
@@ -291,14 +292,16 @@ final class ShardOptions {
     private void print(Scheduler scheduler, List<String> more) throws IOException {
         int count = shards == null ? Math.min(SHARDS, shardsMax) : shards;
         boolean github = scheduler == Scheduler.GITHUB;
-        String options = shellWords(arguments(List.of()));
+        String options = shellWords(SecretVariables.withoutValues(arguments(List.of())));
         // Each run of a GitHub workflow needs a new seed, which all its shards share.
         String seed = isGiven("--seed") ? "" : " --seed ${{ github.run_number }}000000";
         String part = (github ? "${{ matrix.shard }}/" : "$(JOB_COMPLETION_INDEX)/") + count;
         String arguments =
                 github
                         ? options + seed + " --shard " + part
-                        : JsonMapper.shared().writeValueAsString(inContainer(part, more));
+                        : JsonMapper.shared()
+                                .writeValueAsString(
+                                        SecretVariables.withoutValues(inContainer(part, more)));
         String name = github ? "github.yml" : "kubernetes.yml";
         try (InputStream template = Shard.class.getResourceAsStream(name)) {
             byte[] text = Objects.requireNonNull(template).readAllBytes();
