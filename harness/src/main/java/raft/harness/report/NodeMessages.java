@@ -4,6 +4,7 @@ import raft.checker.history.HistoryIndex;
 import raft.harness.cluster.Gist;
 import raft.harness.files.FileFormat;
 import raft.harness.files.NewerFormatException;
+import raft.harness.messages.Quotes;
 import raft.harness.why.Sent;
 
 import tools.jackson.core.JacksonException;
@@ -29,8 +30,7 @@ final class NodeMessages {
     /** So many messages may come before the first request of a client. */
     private static final int WAITING_MAX = 10_000;
 
-    private static final int VALUE_LENGTH_MAX = 60;
-    private static final int CONTENT_LENGTH_MAX = 160;
+    private static final int CONTENT_LENGTH_MAX = 1_000;
 
     private NodeMessages() {}
 
@@ -115,7 +115,7 @@ final class NodeMessages {
                                     .path("type")
                                     .asString("")
                                     .intern(),
-                            content(body),
+                            content(body, entry.has("moreRaft")),
                             gist),
                     micros);
         }
@@ -137,8 +137,8 @@ final class NodeMessages {
                 : arrivals.valueStream().mapToLong(at -> micros(at) - sentMicros).toArray();
     }
 
-    /** Returns a message's fields without its type, for example "term: 3, vote_granted: true". */
-    private static String content(JsonNode body) {
+    /** Keeps every field. Of a list it keeps only the last element, unless the list is a batch. */
+    private static String content(JsonNode body, boolean isBatch) {
         if (body.path("content").isString()) {
             return body.path("content").asString();
         }
@@ -146,7 +146,8 @@ final class NodeMessages {
         for (Map.Entry<String, JsonNode> field : body.properties()) {
             if (!field.getKey().equals("type")) {
                 words.append(words.isEmpty() ? "" : ", ").append(field.getKey()).append(": ");
-                words.append(shortened(field.getValue().toString(), VALUE_LENGTH_MAX));
+                words.append(
+                        isBatch ? field.getValue().toString() : Quotes.of("", field.getValue()));
             }
         }
         return shortened(words.toString(), CONTENT_LENGTH_MAX);

@@ -36,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Runs a {@link StormSearch} for a command, and prints what it finds. */
 final class StormSearching implements StormSearch.Observer {
@@ -172,8 +173,8 @@ final class StormSearching implements StormSearch.Observer {
             if (explained == null) {
                 say(out, "  ", finding.words());
             } else {
-                new DiagnosisView(explained.diagnosis(), columns() - 2)
-                        .firstScreen()
+                DiagnosisView view = new DiagnosisView(explained.diagnosis(), columns() - 2);
+                Stream.concat(view.firstScreen().stream(), view.rawProof().stream())
                         .forEach(line -> out.println(("  " + line).stripTrailing()));
                 out.println();
             }

@@ -131,6 +131,28 @@ public final class DiagnosisView {
         return "%10s".formatted(Diagnosis.time(seconds));
     }
 
+    /**
+     * Returns the fields of the messages that show the step, behind an empty line. The first screen
+     * has only the lab's reading of them.
+     */
+    public List<String> rawProof() {
+        List<String> quotes =
+                diagnosis.messages().stream()
+                        .filter(message -> message.isProof() && !message.content().isEmpty())
+                        .map(
+                                message ->
+                                        message.from()
+                                                + " → "
+                                                + message.to()
+                                                + " "
+                                                + message.content())
+                        .distinct()
+                        .toList();
+        List<String> lines = new ArrayList<>();
+        part("The fields of these messages, as they were sent:", wrapped("  ", quotes), lines);
+        return lines;
+    }
+
     /** Returns what follows the first screen. Each part begins with an empty line. */
     public List<String> details() {
         List<String> lines = new ArrayList<>();

@@ -21,8 +21,9 @@ public final class ExplanationView {
     /** Returns the first screen. If a client may be to blame, the store's own answers follow. */
     public static List<String> brief(Explained explained, boolean hasHeadline, int width) {
         Diagnosis diagnosis = explained.diagnosis();
-        List<String> lines =
-                new ArrayList<>(new DiagnosisView(diagnosis, width).firstScreen(hasHeadline));
+        DiagnosisView view = new DiagnosisView(diagnosis, width);
+        List<String> lines = new ArrayList<>(view.firstScreen(hasHeadline));
+        lines.addAll(view.rawProof());
         boolean mayBeClient =
                 diagnosis.step() == null
                         || diagnosis.kind() == Diagnosis.Kind.FAILED_WRITE
@@ -42,6 +43,7 @@ public final class ExplanationView {
         DiagnosisView view = new DiagnosisView(explained.diagnosis(), width);
         List<String> lines = new ArrayList<>(view.firstScreen(hasHeadline));
         warnings.forEach(warning -> lines.addAll(TextLines.wrap("", "WARNING: " + warning, width)));
+        lines.addAll(view.rawProof());
         Counterexample example = explained.example();
         if (example != null && !example.events().isEmpty()) {
             addOperations(example, width, lines);
