@@ -18,8 +18,11 @@ enum Aspect {
     EXACT_COMMITS(""),
     /** That the term of each entry is known, and that of the entry before an append. */
     ENTRY_TERMS("", "entryTerm", "prevLogTerm"),
-    /** That most appends bring no snapshot, which may replace the whole log. */
-    RARE_SNAPSHOTS(""),
+    /**
+     * That a follower's log can be traced. A snapshot or an unknown message releases a node from
+     * its promises.
+     */
+    TRACEABLE_LOGS(""),
     /** That the lab has seen every message. */
     COMPLETE(""),
     /** That the voters are still the same. */

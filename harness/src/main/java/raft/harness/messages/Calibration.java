@@ -158,7 +158,7 @@ final class Calibration {
     }
 
     long committedIndex(Rpc append) {
-        return append.commit - commitShift;
+        return append.commit == Rpc.NONE ? Rpc.NONE : append.commit - commitShift;
     }
 
     boolean knowsCommitIsIndex() {

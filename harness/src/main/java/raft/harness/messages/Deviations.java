@@ -116,8 +116,10 @@ final class Deviations {
         }
         for (var field : rpc.unexplained.entrySet()) {
             String path = field.getKey();
-            boolean isNamed = glossary.meaning(new Field(path, field.getValue(), null)).isGroup();
-            if (!isNamed && (series.isEmpty() || !fieldsOfVotes.contains(path))) {
+            Glossary.Meaning meaning = glossary.meaning(new Field(path, field.getValue(), null));
+            boolean isNamed = meaning.isGroup();
+            if (!isNamed
+                    && (series.isEmpty() || meaning.isMeasure() || !fieldsOfVotes.contains(path))) {
                 continue;
             }
             List<Object> key = isNamed ? List.of(path) : List.of(path, series, rpc.lifeWhenSeen);
@@ -141,7 +143,7 @@ final class Deviations {
                 && ++snapshotCount > SNAPSHOTS_MIN
                 && 2 * snapshotCount > appendCount) {
             reading.stop(
-                    Aspect.RARE_SNAPSHOTS,
+                    Aspect.TRACEABLE_LOGS,
                     "most appends may bring a snapshot; if they do not, write 'ignore = %s'"
                             .formatted(append.snapshotField));
         }

@@ -2,6 +2,9 @@ package raft.harness.messages;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.program.Message;
+
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
@@ -52,10 +55,10 @@ final class Fields {
             return;
         }
         for (Map.Entry<String, JsonNode> child : value.properties()) {
-            all.add(new Field(prefix + child.getKey(), child.getValue(), parent));
+            all.add(new Field(prefix + child.getKey(), unpacked(child.getValue()), parent));
         }
         for (int i = 0; value.isArray() && value.size() <= ARGUMENTS_MAX && i < value.size(); i++) {
-            all.add(new Field(prefix + i, value.get(i), parent));
+            all.add(new Field(prefix + i, unpacked(value.get(i)), parent));
         }
     }
 
@@ -70,6 +73,22 @@ final class Fields {
 
     /** Returns the value at a path, or the missing node. */
     static JsonNode at(JsonNode body, String path) {
-        return body.at("/" + path.replace('.', '/'));
+        JsonNode value = body;
+        for (String part : path.split("\\.", -1)) {
+            value = unpacked(value).at("/" + part);
+        }
+        return value;
+    }
+
+    /** Returns the JSON inside a text, or else the value itself. */
+    static JsonNode unpacked(JsonNode value) {
+        String text = value.isString() ? value.asString() : "";
+        try {
+            return text.startsWith("{\"") || text.startsWith("[")
+                    ? Message.JSON.readTree(text)
+                    : value;
+        } catch (JacksonException e) {
+            return value;
+        }
     }
 }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.messages.Fields.Field;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 import java.util.HashMap;
@@ -209,7 +210,12 @@ final class Glossary {
 
     /** Some programs send one entry at a time, and no list. */
     static JsonNode entries(JsonNode value) {
-        return value.isObject() ? JsonNodeFactory.instance.arrayNode().add(value) : value;
+        ArrayNode entries = JsonNodeFactory.instance.arrayNode();
+        if (value.isObject()) {
+            return entries.add(value);
+        }
+        value.forEach(entry -> entries.add(Fields.unpacked(entry)));
+        return entries;
     }
 
     /**

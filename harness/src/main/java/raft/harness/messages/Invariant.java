@@ -25,22 +25,40 @@ record Invariant(Rule rule, List<Aspect> needs) {
                             Rules.ACKNOWLEDGED_ARE_KEPT,
                             Aspect.LOGS,
                             Aspect.COMPLETE,
-                            Aspect.RARE_SNAPSHOTS),
-                    of(Rules.LOG_MATCHING, Aspect.LOGS, Aspect.COMPLETE, Aspect.ENTRY_TERMS),
+                            Aspect.TRACEABLE_LOGS),
+                    of(
+                            Rules.LOG_MATCHING,
+                            Aspect.LOGS,
+                            Aspect.COMPLETE,
+                            Aspect.ENTRY_TERMS,
+                            Aspect.TRACEABLE_LOGS),
                     of(
                             Rules.UP_TO_DATE,
                             Aspect.CANDIDATES,
                             Aspect.LOGS,
                             Aspect.COMPLETE,
-                            Aspect.RARE_SNAPSHOTS),
+                            Aspect.TRACEABLE_LOGS),
                     of(
                             Rules.COMMITTED_ON_MAJORITY,
                             Aspect.COMMITS,
                             Aspect.COMPLETE,
                             Aspect.MEMBERS),
-                    of(Rules.COMMIT_RULE, Aspect.COMMITS, Aspect.COMPLETE, Aspect.MEMBERS),
-                    of(Rules.LEADER_COMPLETENESS, Aspect.COMMITS, Aspect.MEMORY),
-                    of(Rules.STATE_MACHINE_SAFETY, Aspect.COMMITS, Aspect.MEMORY));
+                    of(
+                            Rules.COMMIT_RULE,
+                            Aspect.COMMITS,
+                            Aspect.ENTRY_TERMS,
+                            Aspect.COMPLETE,
+                            Aspect.MEMBERS),
+                    of(
+                            Rules.LEADER_COMPLETENESS,
+                            Aspect.COMMITS,
+                            Aspect.MEMORY,
+                            Aspect.ENTRY_TERMS),
+                    of(
+                            Rules.STATE_MACHINE_SAFETY,
+                            Aspect.COMMITS,
+                            Aspect.MEMORY,
+                            Aspect.ENTRY_TERMS));
 
     private static final Map<Rule, Invariant> BY_RULE =
             ALL.stream().collect(Collectors.toMap(Invariant::rule, Function.identity()));

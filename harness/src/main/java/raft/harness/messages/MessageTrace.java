@@ -22,11 +22,12 @@ final class MessageTrace {
     /** What an event takes besides the text of its message. */
     private static final int EVENT_BYTES = 120;
 
-    private sealed interface Event {}
+    /** Something that the rules were told. */
+    sealed interface Event {}
 
-    private record Note(Consumer<RuleCheck> effect) implements Event {}
+    record Note(Consumer<RuleCheck> effect) implements Event {}
 
-    private record Arrival(Sending message, int life) implements Event {}
+    record Arrival(Sending message, int life) implements Event {}
 
     /** A message in the trace. */
     static final class Sending implements Event {

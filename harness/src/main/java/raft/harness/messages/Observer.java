@@ -14,6 +14,8 @@ import raft.harness.judge.Hard;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.RaftRules;
+import raft.harness.judge.RuleCoverage;
+import raft.harness.judge.Suspicion;
 import raft.harness.program.Message;
 
 import java.util.ArrayList;
@@ -188,8 +190,30 @@ public final class Observer {
     public @Nullable Overheard overheard() {
         Overheard heard = raftMessages.overheard(List.of(), "");
         Overheard.Reading reading = heard.reading();
-        boolean warns = !reading.warnings().isEmpty() || !reading.unusedNames().isEmpty();
-        return reading.count() == 0 || (reportsState() && !warns) ? null : heard;
+        if (!reportsState()) {
+            return reading.count() == 0 ? null : heard;
+        }
+        if (reading.warnings().isEmpty() && reading.unusedNames().isEmpty()) {
+            return null;
+        }
+        // The other rules are checked on the reports, whatever the messages show.
+        List<String> warned = reading.warnings().stream().map(Suspicion::rule).toList();
+        List<RuleCoverage> rules =
+                reading.rules().stream()
+                        .filter(one -> one.whyOff().isEmpty() || warned.contains(one.rule()))
+                        .toList();
+        return new Overheard(
+                Overheard.Reading.of(
+                        List.of(),
+                        reading.count(),
+                        reading.checkedShare(),
+                        rules,
+                        reading.warnings(),
+                        reading.notes(),
+                        reading.unusedNames()),
+                heard.broken(),
+                "",
+                heard.constellations());
     }
 
     /** Notes an answer to a client that is waiting for it. */

@@ -47,7 +47,7 @@ final class RuleCheck {
     final ShapeCensus census = new ShapeCensus();
     final Reactions reactions = new Reactions(census);
     final AckNumbers ackNumbers = new AckNumbers();
-    final UnknownMessages unknown = new UnknownMessages();
+    final UnknownMessages unknown;
     final Vocabulary vocabulary;
     final Reigns reigns;
     final Calibration calibration;
@@ -74,6 +74,7 @@ final class RuleCheck {
         Set<String> learners = new HashSet<>();
         dialect.all(Assumption.Learners.class).forEach(assumed -> learners.addAll(assumed.nodes()));
         reigns = new Reigns(node -> learners.contains(node) || names.isLearner(node));
+        unknown = new UnknownMessages(glossary, reading);
         batches = new Batches(glossary);
         vocabulary = new Vocabulary(glossary, dialect, reading, addresses);
         deviations = new Deviations(reading, glossary);
@@ -292,7 +293,7 @@ final class RuleCheck {
             append.cues.add(Cue.COMMIT);
         }
         commits.appends(reign, append, continuesLog);
-        at(append.from).acknowledged.mayCompact(append.commit);
+        at(append.from).acknowledged.mayCompact(calibration.committedIndex(append));
     }
 
     private void appendArrived(Rpc append, Receiver receiver) {
@@ -310,7 +311,7 @@ final class RuleCheck {
         }
         receiver.isBusy = receiver.newestAppend != null && !receiver.newestAppend.isAnswered;
         receiver.newestAppend = append;
-        receiver.acknowledged.mayCompact(append.commit);
+        receiver.acknowledged.mayCompact(calibration.committedIndex(append));
         receiver.matching.arrived(append);
         if (append.mayBeDeposed()) {
             receiver.acknowledged.reached(append, append.heardTerm);

@@ -16,6 +16,7 @@ import tools.jackson.databind.util.RawValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** One message between two nodes, as the transport saw it. It may be a batch. */
 public final class Said {
@@ -170,7 +171,10 @@ public final class Said {
             json.put("label", label);
         }
         if (whole.length() > BODY_CHARS_MAX || !whole.startsWith("{")) {
-            json.putObject("body").put("content", Quotes.of(label, body));
+            json.putObject("body")
+                    .put(
+                            "content",
+                            rpcs.stream().map(Quotes::of).collect(Collectors.joining(", ")));
         } else {
             json.putRawValue("body", new RawValue(whole));
         }

@@ -15,6 +15,14 @@ final class UnknownMessages {
 
     private final Set<Trait> traits = new LinkedHashSet<>();
 
+    private final Glossary glossary;
+    private final Reading reading;
+
+    UnknownMessages(Glossary glossary, Reading reading) {
+        this.glossary = glossary;
+        this.reading = reading;
+    }
+
     void see(Rpc rpc) {
         String type = rpc.marks.get(Trait.TYPE);
         if (type == null || rpc.isNamedByUser || traits.size() == TYPES_MAX) {
@@ -23,6 +31,12 @@ final class UnknownMessages {
         Trait trait = new Trait(Trait.Sort.of(rpc), Trait.TYPE, type, false);
         if (!traits.contains(trait) && (mayBeOfRaft(rpc) || mayHideMessages(rpc))) {
             traits.add(trait);
+            if (glossary.words(rpc.type).topic() == Kind.APPEND || mayHideMessages(rpc)) {
+                reading.stop(
+                        Aspect.TRACEABLE_LOGS,
+                        "the lab does not understand messages of the type '%s'; give their kind in %s"
+                                .formatted(type, Names.FILE));
+            }
         }
     }
 
@@ -35,7 +49,8 @@ final class UnknownMessages {
     static boolean mayHideMessages(Rpc rpc) {
         return (!rpc.isForClients
                         && rpc.type.matches("(?i).*(batch|bundle|zip|compress|pack|chunk|frag).*"))
-                || NESTED.matcher(rpc.body.toString()).find();
+                || (rpc.marks.containsValue(Trait.BULK)
+                        && NESTED.matcher(rpc.body.toString()).find());
     }
 
     Set<Trait> traits() {

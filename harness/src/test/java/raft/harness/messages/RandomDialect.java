@@ -33,7 +33,7 @@ final class RandomDialect {
         OMITTED_ZEROS(3),
         NAMES(6),
         ENVELOPES(6),
-        BATCHES(4);
+        BATCHES(5);
 
         final int formCount;
 
@@ -288,6 +288,10 @@ final class RandomDialect {
                     bodies.size() < 3
                             ? bodies
                             : List.of(object().put("type", "many").put("json", list.toString()));
+            case 4 ->
+                    bodies.size() < 3
+                            ? bodies
+                            : List.of(object().put("type", "many").put("text", "v1 " + list));
             default -> bodies;
         };
     }
