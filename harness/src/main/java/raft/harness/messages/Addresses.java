@@ -16,6 +16,7 @@ final class Addresses {
 
     private final Reading reading;
     private final Map<String, ObservedNode> nodes = new HashMap<>();
+    private final Map<String, ObservedNode> byName = new HashMap<>();
     private final Map<ObservedNode, String> ids = new HashMap<>();
 
     /** Values that several nodes have given as their ID. */
@@ -26,6 +27,8 @@ final class Addresses {
     }
 
     void learn(Rpc rpc) {
+        byName.putIfAbsent(rpc.from.name, rpc.from);
+        byName.putIfAbsent(rpc.to.name, rpc.to);
         // An answer may repeat the sender of its request.
         boolean isRequest = rpc.kind == Kind.APPEND || rpc.kind == Kind.VOTE_REQUEST;
         if (!rpc.senderId.isEmpty() && isRequest && nodes.size() < IDS_MAX) {
@@ -49,15 +52,19 @@ final class Addresses {
         return shared.contains(id) ? null : nodes.get(id);
     }
 
-    /** Says which node an ID in a message stands for. */
-    String relation(Rpc rpc, String id) {
-        ObservedNode meant = named(id);
-        if (id.equals(rpc.from.name) || rpc.from.equals(meant)) {
-            return "(its sender)";
+    /**
+     * Returns the mark for a field that names a node, or null if the ID is unknown.
+     *
+     * @param isElected whether the field says which node gets a vote
+     */
+    @Nullable String relation(Rpc rpc, String id, boolean isElected) {
+        ObservedNode meant = nodes.containsKey(id) ? named(id) : byName.get(id);
+        if (meant == null) {
+            return null;
         }
-        return id.equals(rpc.to.name) || rpc.to.equals(meant)
-                ? "(its receiver)"
-                : meant == null ? Trait.ANY : "(a third node)";
+        return meant.equals(rpc.to) || (meant.equals(rpc.from) && !isElected)
+                ? Trait.ANY
+                : "(another node)";
     }
 
     /** Returns whether a message is meant for a node that does not get it. */

@@ -15,6 +15,12 @@ sealed interface Assumption {
     /** A success says in this field how many entries the follower took. */
     record AcceptedCount(String path) implements Assumption {}
 
+    /** A follower takes at most so many entries of an append, without a field that says so. */
+    record AppendLimit(long count) implements Assumption {}
+
+    /** A success with this trait only says that an append has arrived. The real answer follows. */
+    record Receipt(Trait trait) implements Assumption {}
+
     /** An answer of this type says yes only if it has this flag. */
     record RequiredFlag(Kind kind, String type, String path) implements Assumption {}
 
@@ -39,8 +45,6 @@ sealed interface Assumption {
         COMMIT_IS_COUNT,
         /** An answer carries the term that its sender had before the request. */
         OLDER_TERMS,
-        /** A success may cover only the first entries, without a field that says so. */
-        PARTIAL_APPENDS,
         /** No follower compares the previous term of a heartbeat, so it may be any number. */
         LOOSE_HEARTBEATS
     }

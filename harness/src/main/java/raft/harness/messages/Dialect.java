@@ -62,6 +62,9 @@ final class Dialect {
                 } else {
                     rpc.kind = Kind.PRE_VOTE;
                 }
+            } else if (one instanceof Assumption.Receipt(Trait trait) && trait.matches(rpc)) {
+                rpc.isVoid = true;
+                rpc.kind = Kind.OTHER;
             } else if (one instanceof Assumption.Opaque(Trait trait) && trait.matches(rpc)) {
                 rpc.isOpaque = true;
                 rpc.yes = null;
@@ -91,8 +94,8 @@ final class Dialect {
                 long count =
                         success.companions.isEmpty() ? success.numbers.getOrDefault(path, 0L) : 0;
                 index = Math.min(index, append.prevIndex + count);
-            } else if (one == Assumption.Habit.PARTIAL_APPENDS) {
-                index = Math.min(index, append.prevIndex + 1);
+            } else if (one instanceof Assumption.AppendLimit(long count)) {
+                index = Math.min(index, append.prevIndex + count);
             }
         }
         return index;

@@ -23,6 +23,12 @@ final class Doubts {
                             "An answer without '" + path + "' may be a refusal",
                             flagOf(kind) + " = " + path,
                             "ignore = " + path);
+            case Assumption.AppendLimit(long count) ->
+                    doubt(
+                            "A follower may take at most " + count + " of the entries in an append",
+                            "",
+                            "assume = " + Names.WHOLE_APPENDS);
+            case Assumption.Receipt(Trait trait) -> noPromise(trait, check);
             case Assumption.NoPromise(Trait trait) -> noPromise(trait, check);
             case Assumption.Opaque(Trait trait) ->
                     doubt(
@@ -145,11 +151,6 @@ final class Doubts {
             case OLDER_TERMS ->
                     "Answers may carry an older term than their requests. A shorter run would"
                             + " settle it.";
-            case PARTIAL_APPENDS ->
-                    doubt(
-                            "A follower may take only some entries of an append",
-                            "",
-                            "assume = " + Names.WHOLE_APPENDS);
             case LOOSE_HEARTBEATS ->
                     doubt(
                             "Followers may ignore the previous term in a heartbeat",

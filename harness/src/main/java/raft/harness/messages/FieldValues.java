@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,8 @@ import java.util.stream.Stream;
 final class FieldValues {
     /** A longer text may be encoded data. */
     private static final int WORD_CHARS_MAX = 40;
+
+    private static final Pattern ELECTED = Pattern.compile("(?i).*(candidate.*|for|vote)");
 
     private final Glossary glossary;
     private final List<Field> fields;
@@ -55,6 +58,16 @@ final class FieldValues {
             }
             rpc.hasData |= meaning.role() == Role.DATA && !value.isObject() && Scalars.isSet(value);
         }
+        // A field that the user ignores in one message may be the only candidate in another.
+        for (List<Field> rivals : candidates.values()) {
+            if (rivals.size() > 1 && !rivals.stream().allMatch(this::isIgnored)) {
+                rivals.removeIf(this::isIgnored);
+            }
+        }
+    }
+
+    boolean isIgnored(Field field) {
+        return glossary.meaning(field).isIgnored();
     }
 
     List<Field> all() {
@@ -118,7 +131,7 @@ final class FieldValues {
     Map<String, Boolean> takeRefusals() {
         Map<String, Boolean> flags = new LinkedHashMap<>();
         for (Field field : of(Role.REFUSAL)) {
-            if (field.value().isBoolean() && !glossary.meaning(field).isIgnored()) {
+            if (field.value().isBoolean() && !isIgnored(field)) {
                 taken.add(field.path());
                 flags.put(field.path(), !field.value().asBoolean());
             }
@@ -129,7 +142,7 @@ final class FieldValues {
     boolean hasUnexplained() {
         return Stream.of(Role.NONE, Role.DATA, Role.RESULT, Role.REFUSAL)
                 .flatMap(role -> of(role).stream())
-                .anyMatch(field -> !glossary.meaning(field).isIgnored());
+                .anyMatch(field -> !isIgnored(field));
     }
 
     /** Notes in the message all that the reader has not taken. */
@@ -153,6 +166,8 @@ final class FieldValues {
     private void leave(Field field, Meaning meaning, Addresses addresses) {
         String path = field.path();
         String text = field.value().asString("");
+        boolean isElected = rpc.kind == Kind.VOTE_ANSWER && ELECTED.matcher(path).matches();
+        String relation = addresses.relation(rpc, text, isElected);
         switch (meaning.role()) {
             case REPLIES_TO, MESSAGE_ID, CALL_ID, NOISE -> {
                 rpc.marks.put(path, Trait.ANY);
@@ -160,12 +175,7 @@ final class FieldValues {
                     rpc.unexplained.put(path, field.value());
                 }
             }
-            case SENDER, RECEIVER -> {
-                // A vote without a flag may name the node that got it.
-                if (rpc.yes == null || rpc.isImplied) {
-                    rpc.marks.put(path, addresses.relation(rpc, text));
-                }
-            }
+            case SENDER, RECEIVER -> rpc.marks.put(path, relation == null ? Trait.ANY : relation);
             case TYPE -> {
                 if (!text.equals(rpc.type)) {
                     rpc.marks.put(path, text);
@@ -181,8 +191,8 @@ final class FieldValues {
                 }
                 if (number > 0 && meaning.isMeasure()) {
                     rpc.marks.put(path, Trait.ANY);
-                } else if (text.equals(rpc.from.name) || text.equals(rpc.to.name)) {
-                    rpc.marks.put(path, addresses.relation(rpc, text));
+                } else if (relation != null && (isElected || number == Rpc.NONE)) {
+                    rpc.marks.put(path, relation);
                 } else {
                     rpc.marks.put(path, text.length() > WORD_CHARS_MAX ? Trait.BULK : text);
                 }

@@ -142,7 +142,7 @@ final class Glossary {
                                 .orElseThrow();
         boolean isIgnored = names.ignores(path);
         return new Meaning(
-                isIgnored ? given : known.isEmpty() ? usual(word) : known,
+                known.isEmpty() ? usual(word) : known,
                 role,
                 word.contains("snap") && !word.contains("index") && !word.contains("term"),
                 MEASURE.matcher(word).matches(),

@@ -24,6 +24,9 @@ import java.util.regex.Pattern;
  * all others. What the user has settled in raft.names is not questioned.
  */
 final class Hypotheses {
+    /** A voter that tells the end of its log may leave the comparison to the candidate. */
+    private static final Pattern OWN_LOG = Pattern.compile("(?i).*(last|log).*");
+
     private static final int VOTERS_MIN = 3;
     private static final int LEARNER_SETS_MAX = 24;
 
@@ -77,13 +80,14 @@ final class Hypotheses {
         List<Rpc> evidence = new ArrayList<>(breach.proof());
         breach.proof().forEach(rpc -> evidence.addAll(rpc.companions));
         for (Rpc rpc : evidence) {
-            questionNumbers(rpc, breach);
+
             for (Trait trait : census.traitsOf(rpc)) {
                 if (trait.isOfField() || !rpc.isNamedByUser) {
                     questionTrait(trait, rpc);
                 }
             }
         }
+        evidence.forEach(rpc -> questionNumbers(rpc, breach));
         check.vocabulary.rivals().stream()
                 .filter(rival -> names.source(rival.name()) == null)
                 .forEach(this::add);
@@ -121,6 +125,9 @@ final class Hypotheses {
             long back = census.countOf(trait, Sign.STEPPED_BACK);
             add(new NoPromise(trait), back > 1 && back > 2 * census.countOf(trait, Sign.WENT_ON));
         }
+        if (rpc.kind == Kind.APPEND_ANSWER) {
+            add(new Assumption.Receipt(trait));
+        }
         if (2 * census.countOf(trait, Sign.CONTRADICTED) > census.countOf(trait, Sign.SEEN)) {
             add(new Opaque(trait));
         }
@@ -147,11 +154,14 @@ final class Hypotheses {
         }
     }
 
+    private static boolean concernsLogs(Rpc rpc, String path) {
+        return (rpc.kind == Kind.VOTE_REQUEST && OFFSET.matcher(path).matches())
+                || (rpc.kind == Kind.VOTE_ANSWER && OWN_LOG.matcher(path).matches());
+    }
+
     private void questionNumbers(Rpc rpc, Breach breach) {
         for (String path : rpc.numbers.keySet()) {
-            if (rpc.kind == Kind.VOTE_REQUEST
-                    && breach.needs().contains(Aspect.CANDIDATES)
-                    && OFFSET.matcher(path).matches()) {
+            if (breach.needs().contains(Aspect.CANDIDATES) && concernsLogs(rpc, path)) {
                 add(new Opaque(new Trait(Sort.of(rpc), path, Trait.ANY, false)));
             } else if (rpc.kind == Kind.VOTE_ANSWER && names.source(Name.TERM) == null) {
                 add(new FieldChoice(rpc.kind, Name.TERM, path, 0));
@@ -181,8 +191,8 @@ final class Hypotheses {
                         add(AckNumbers.index(path, -1));
                     }
                 });
-        if (check.reactions.resumesInsideAppends() && !names.assumes(Names.WHOLE_APPENDS)) {
-            add(Habit.PARTIAL_APPENDS);
+        if (success.match == Rpc.NONE && !names.assumes(Names.WHOLE_APPENDS)) {
+            add(new Assumption.AppendLimit(check.reactions.longestStep()));
         }
     }
 
@@ -194,12 +204,14 @@ final class Hypotheses {
     private void questionOtherMessages() {
         check.unknown.traits().forEach(trait -> add(new Opaque(trait)));
         for (Trait trait : census.traitsOf(new Sort(Kind.APPEND, null))) {
-            if (trait.value().equals(Trait.BULK) && !trait.isNegated()) {
-                questionAppend(trait);
+            if (mayHideEntries(trait)) {
+                add(new Opaque(trait));
             }
         }
         for (Trait trait : census.traitsOf(new Sort(Kind.APPEND_ANSWER, false))) {
-            if (census.countOf(trait, Sign.WENT_ON) > 0 && !trait.isOfField()) {
+            if (trait.isOfField()
+                    ? trait.value().equals(Trait.ANY)
+                    : census.countOf(trait, Sign.WENT_ON) > 0) {
                 questionRefusal(trait, true);
             }
         }
@@ -208,13 +220,18 @@ final class Hypotheses {
         }
     }
 
+    private boolean mayHideEntries(Trait trait) {
+        if (!trait.isOfField() || trait.isNegated() || census.isUniversal(trait)) {
+            return false;
+        }
+        return trait.value().equals(Trait.BULK) || census.countOf(trait, Sign.OVERSHOT) > 0;
+    }
+
     private void questionVoters() {
         check.entries.unexplained().forEach(this::add);
         Set<ObservedNode> voters = check.reigns.voters;
-        int smallest = voters.size() - check.elections.fewestVotes() + 1;
-        if (smallest > 1
-                && smallest < CommitRules.quorum(voters.size())
-                && !names.assumes(Names.MAJORITIES)) {
+        int smallest = Math.max(2, voters.size() - check.elections.fewestVotes() + 1);
+        if (smallest < CommitRules.quorum(voters.size()) && !names.assumes(Names.MAJORITIES)) {
             add(new Assumption.CommitQuorum(smallest));
         }
         // A program that reports its state has accepted that all nodes vote (docs/programs.md).

@@ -37,7 +37,10 @@ final class Reactions {
 
     private final ShapeCensus census;
     private final Map<List<ObservedNode>, Replication> links = new HashMap<>();
-    private boolean resumesInsideAppends;
+    private long longestStep = 1;
+
+    /** Whether the index in a success has been the last index, and not the next one. */
+    private boolean hasMatchedEnd;
 
     Reactions(ShapeCensus census) {
         this.census = census;
@@ -85,12 +88,14 @@ final class Reactions {
             count(link.refusal == null ? answer : link.refusal, Sign.STEPPED_BACK);
         } else if (next.prevIndex > last.prevIndex && answer != null) {
             count(answer, Sign.WENT_ON);
-            resumesInsideAppends |=
-                    !fits
-                            && next.prevIndex < last.end()
-                            && link.refusal == null
-                            && answer.match == Rpc.NONE;
             link.refusal = answer.isYes() ? null : link.refusal;
+        }
+        if (next.prevIndex <= last.end()) {
+            longestStep = Math.max(longestStep, next.prevIndex - last.prevIndex);
+        }
+        // A snapshot brings a follower up to the commit index.
+        if (next.prevIndex > Math.max(link.bounds.last(), last.commit)) {
+            count(last, Sign.OVERSHOT);
         }
         link.last = next;
         link.lastFitted = fits;
@@ -100,6 +105,11 @@ final class Reactions {
     void answerArrived(Rpc answer) {
         Replication link = links.get(List.of(answer.to, answer.from));
         if (link != null && (answer.term == Rpc.NONE || answer.term == link.last.term)) {
+            hasMatchedEnd |=
+                    answer.isYes() && !link.last.hasEntries() && answer.match == link.last.end();
+            if (answer.isYes() && answer.match > link.bounds.last() + (hasMatchedEnd ? 0 : 1)) {
+                count(link.last, Sign.OVERSHOT);
+            }
             link.answer = answer;
             link.refusal = answer.isYes() ? link.refusal : answer;
         }
@@ -111,8 +121,8 @@ final class Reactions {
         }
     }
 
-    /** Returns whether a leader has gone on from the middle of an append, after a bare success. */
-    boolean resumesInsideAppends() {
-        return resumesInsideAppends;
+    /** Returns the most entries of one append behind which a leader has gone on. */
+    long longestStep() {
+        return longestStep;
     }
 }

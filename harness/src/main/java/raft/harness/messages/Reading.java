@@ -79,6 +79,10 @@ final class Reading {
         return own.isEmpty() && base != null ? whyOff(base) : own;
     }
 
+    long casesOf(Rule rule) {
+        return cases.getOrDefault(rule, 0L);
+    }
+
     boolean trustsAllOf(Reading other) {
         return Stream.of(Aspect.values())
                 .filter(Aspect::needsConfirmation)
@@ -108,9 +112,7 @@ final class Reading {
     }
 
     long cases(Invariant invariant) {
-        return invariant.needs().stream().allMatch(this::isTrusted)
-                ? cases.getOrDefault(invariant.rule(), 0L)
-                : 0;
+        return invariant.needs().stream().allMatch(this::isTrusted) ? casesOf(invariant.rule()) : 0;
     }
 
     /**

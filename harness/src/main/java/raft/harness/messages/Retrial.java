@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
 import raft.harness.judge.Suspicion;
 import raft.harness.messages.Hypotheses.Hypothesis;
 
@@ -52,6 +53,17 @@ final class Retrial {
      */
     private record Step(
             Hypothesis hypothesis, RuleCheck check, int breachCount, boolean addsBreaches) {
+        /**
+         * Other voters must explain every majority. Otherwise the breaches that remain are
+         * miscounted.
+         */
+        boolean isRefuted() {
+            return addsBreaches
+                    || (hypothesis.assumption() instanceof Assumption.Learners
+                            && check.reading.breaches().stream()
+                                    .anyMatch(breach -> breach.needs().contains(Aspect.MEMBERS)));
+        }
+
         boolean isCorrection() {
             return hypothesis.isConfirmed() && !addsBreaches;
         }
@@ -87,7 +99,7 @@ final class Retrial {
             steps.add(step);
         }
         if (!steps.isEmpty() && steps.getLast().breachCount > 0) {
-            steps = steps.stream().takeWhile(step -> !step.addsBreaches).toList();
+            steps = steps.stream().takeWhile(step -> !step.isRefuted()).toList();
         }
         return judge(live, first, steps);
     }
@@ -173,20 +185,32 @@ final class Retrial {
         return best;
     }
 
-    /** Returns null if the cluster does not work in this reading, for example elects no leader. */
+    /** Returns null if the reading is not plausible. */
     private @Nullable Step step(RuleCheck from, Hypothesis hypothesis) {
         RuleCheck check = replay(from.dialect.with(hypothesis.assumption()));
         Set<Breach.Key> keys = check.reading.breachKeys();
-        boolean isPlausible =
-                hypothesis.assumption() instanceof Assumption.Opaque
-                        || check.reading.trustsAllOf(from.reading);
-        return isPlausible
+        return isPlausible(hypothesis.assumption(), check.reading, from.reading)
                 ? new Step(
                         hypothesis,
                         check,
                         keys.size(),
                         !from.reading.breachKeys().containsAll(keys))
                 : null;
+    }
+
+    /**
+     * In a wrong reading the cluster does not work: no leader is elected, or votes answer no
+     * request.
+     */
+    private static boolean isPlausible(Assumption assumption, Reading reading, Reading before) {
+        return switch (assumption) {
+            case Assumption.Opaque _ -> true;
+            case Assumption.FieldChoice _ ->
+                    reading.trustsAllOf(before)
+                            && 4 * reading.casesOf(Rules.ONE_VOTE)
+                                    >= 3 * before.casesOf(Rules.ONE_VOTE);
+            default -> reading.trustsAllOf(before);
+        };
     }
 
     private RuleCheck replay(Dialect dialect) {

@@ -27,6 +27,8 @@ final class ShapeCensus {
         SEEN,
         /** An append came from the leader of its term, and fitted between its neighbours. */
         IN_SEQUENCE,
+        /** After an append, its link was further than all entries that the lab had seen there. */
+        OVERSHOT,
         /** After an answer, the leader went back in its log. */
         STEPPED_BACK,
         /** After an answer, the leader went on in its log. */

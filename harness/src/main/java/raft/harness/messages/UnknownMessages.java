@@ -25,7 +25,7 @@ final class UnknownMessages {
 
     void see(Rpc rpc) {
         String type = rpc.marks.get(Trait.TYPE);
-        if (type == null || rpc.isNamedByUser || traits.size() == TYPES_MAX) {
+        if (type == null || rpc.isNamedByUser || rpc.isVoid || traits.size() == TYPES_MAX) {
             return;
         }
         Trait trait = new Trait(Trait.Sort.of(rpc), Trait.TYPE, type, false);

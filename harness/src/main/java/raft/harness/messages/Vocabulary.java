@@ -11,6 +11,7 @@ import tools.jackson.databind.JsonNode;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Fills in the kind and the fields of each message, as one {@link Dialect} reads them. */
@@ -131,9 +132,7 @@ final class Vocabulary {
         for (int i = 0; i < append.entryTerms.length; i++) {
             JsonNode entry = append.entries.get(i);
             append.entryTerms[i] = glossary.entryTerm(entry, termPath);
-            if (mayBeSeveral(entry)) {
-                append.marks.put(append.spellings.getOrDefault(Name.ENTRIES, ""), Trait.BULK);
-            }
+            markLists(append, entry);
         }
         long before = number(append, Name.PREV_LOG_INDEX, values);
         append.prevIndex = append.entries.isEmpty() ? before : orZero(Name.PREV_LOG_INDEX, before);
@@ -149,13 +148,14 @@ final class Vocabulary {
     }
 
     /** Entries of one term may share an element, as in {term: 3, commands: [{…}, {…}]}. */
-    private static boolean mayBeSeveral(JsonNode entry) {
-        for (JsonNode value : entry) {
-            if (value.isArray() && value.size() > 1) {
-                return true;
+    private void markLists(Rpc append, JsonNode entry) {
+        for (Map.Entry<String, JsonNode> field : entry.properties()) {
+            if (field.getValue().isArray()
+                    && field.getValue().size() > 1
+                    && !glossary.names.ignores(field.getKey())) {
+                append.marks.put(field.getKey(), Trait.ANY);
             }
         }
-        return false;
     }
 
     /** Puts back a 0 that the encoding has left out. */
@@ -172,7 +172,7 @@ final class Vocabulary {
         }
         values.take(name, field);
         long value = Scalars.number(field.value());
-        if (name == Name.MATCH_INDEX) {
+        if (name == Name.MATCH_INDEX && !values.isIgnored(field)) {
             rpc.numbers.put(field.path(), value);
         }
         seen.add(name);

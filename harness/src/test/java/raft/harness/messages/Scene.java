@@ -17,7 +17,9 @@ import java.util.stream.IntStream;
 final class Scene {
     /** A scene is too short for the program to refute other readings. */
     private static final String SETTLED =
-            "learners = none\nassume = majorities, plain-messages\nignore = msg_id, in_reply_to";
+            "learners = none\n"
+                    + "assume = majorities, whole-appends, plain-messages\n"
+                    + "ignore = msg_id, in_reply_to";
 
     final RaftMessages messages;
     private final List<ObservedNode> nodes =
@@ -27,8 +29,14 @@ final class Scene {
     private long millis;
 
     Scene(String names, boolean rejectsOnlyMismatches) {
+        this(names, rejectsOnlyMismatches, Integer.MAX_VALUE);
+    }
+
+    Scene(String names, boolean rejectsOnlyMismatches, long traceBytesMax) {
         try {
-            messages = new RaftMessages(Names.parse(names, "test"), rejectsOnlyMismatches);
+            messages =
+                    new RaftMessages(
+                            Names.parse(names, "test"), rejectsOnlyMismatches, traceBytesMax);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

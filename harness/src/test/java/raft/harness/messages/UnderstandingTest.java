@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
@@ -73,6 +74,74 @@ class UnderstandingTest {
     void aWrongLineOfTheTableIsNamed(String line, String problem) {
         assertThatThrownBy(() -> Names.parse("entries = a\n" + line, "raft.names"))
                 .hasMessageStartingWith("raft.names, line 2: " + problem);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "success = !lacks;",
+                "success = not lacks,",
+                "success\u00a0=\u00a0type is “has” // ours",
+                "success = type is not lacks",
+                "success = flags[1]"
+            })
+    void aLineMayBeTypedInManyWays(String line) {
+        Scene named = new Scene("appendAnswer = has, lacks\n" + line, false);
+        String answer = "{'type':'%s','term':1,'lacks':%b,'flags':[0,%b]}";
+
+        assertThat(Scene.read(named.say(2, 1, answer, "has", false, true)).yes).isTrue();
+        assertThat(Scene.read(named.say(2, 1, answer, "lacks", true, false)).yes).isFalse();
+        assertThat(named.summary().unusedNames()).isEmpty();
+    }
+
+    @Test
+    void linesThatMatchNoMessageAreNamed() {
+        Scene named =
+                new Scene(
+                        "term = epoch\n"
+                                + "appendAnswer = has lacks\n\n"
+                                + "success = type is had\n"
+                                + "ignore = x",
+                        false);
+        named.say(2, 1, "{'type':'has','epoch':1}");
+
+        assertThat(named.summary().unusedNames())
+                .containsExactly(
+                        "line 2: appendAnswer = has lacks",
+                        "line 4: success = type is had",
+                        "line 5: ignore = x");
+    }
+
+    @Test
+    void aTermThatNamesItsNodeTurnsAllRulesOff() {
+        voteTwiceWith(scene, "'last_log_id':{'leader_id':{'node_id':1}}");
+
+        assertThat(scene.broken()).isEmpty();
+        assertThat(scene.reading()).contains("did not check any rule", "may be a part of the term");
+    }
+
+    @Test
+    void thePlaceBeforeTheLogIsNoEntry() {
+        scene.beginCalmly();
+        scene.elect(2, 2, 3, 1, 3, 4);
+        scene.append(2, 5, 2, 0, 2, 0, 3);
+        scene.append(2, 5, 2, 3, 1, 0, 3);
+
+        assertThat(scene.broken()).isEmpty();
+        assertThat(scene.summary().unchecked()).isEmpty();
+    }
+
+    @Test
+    void votesWithAnOlderTermAreNamedAndChecked() {
+        scene.beginCalmly();
+        for (int candidate : new int[] {3, 4}) {
+            assertThat(scene.broken()).isEmpty();
+            scene.ask(candidate, 2, 2, 3, 1);
+            scene.say(2, candidate, "{'term':1,'voteGranted':true}");
+        }
+
+        assertThat(scene.summary().notes()).singleElement().asString().contains("older term");
+        assertThat(scene.broken()).singleElement().asString().startsWith("one vote per term");
     }
 
     @Test
