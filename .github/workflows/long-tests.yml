@@ -41,7 +41,7 @@ jobs:
           path: target/elle-cli
           persist-credentials: false
       - name: Long tests
-        run: .ci/no-skips ./raft dev verify -Pnightly -Dquick
+        run: .ci/run -Pnightly -Dquick
         env:
           ELLE: ${{ github.workspace }}/target/elle
           ELLE_CLI: ${{ github.workspace }}/target/elle-cli

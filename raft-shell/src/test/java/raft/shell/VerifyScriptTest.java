@@ -1,0 +1,144 @@
+package raft.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+
+/** Runs README's test command and CI's in a small clone. Its programs only say that they ran. */
+final class VerifyScriptTest {
+    private static final String VERIFY = "./raft dev verify";
+    private static final String CI = "bash .ci/run";
+    private static final String REPORTS = "a/b/target/failsafe-reports/apart";
+
+    @TempDir private Path clone;
+
+    @BeforeEach
+    void makeClone() throws IOException {
+        Files.createDirectory(clone.resolve(".ci"));
+        for (String file :
+                List.of("raft", ".ci/run", ".ci/verify", ".ci/system", ".ci/SkippedTests.java")) {
+            Files.copy(
+                    CommandRun.HOME.resolve(file),
+                    clone.resolve(file),
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        program(".ci/find-jdk", "echo '" + System.getProperty("java.home") + "'");
+        program(".ci/install", "echo installed programs");
+        program(".ci/lint", "true");
+        program("docker/engine", "echo $1 >>engine.log; [ $1 != status ]");
+        program("bin/apt-get", "false");
+        program("bin/sudo", "echo used sudo");
+        program("bin/id", "echo 1000");
+        // With the lowest priority, the linters would wait for all other tests.
+        program("bin/chrt", "false");
+        program("bin/nice", "shift 2; exec \"$@\"");
+        program(
+                "bin/mvn",
+                "mkdir -p %s && cp report.xml %s/TEST-x.xml".formatted(REPORTS, REPORTS));
+        report("");
+    }
+
+    private void program(String file, String text) throws IOException {
+        FakeMac.program(clone.resolve(file), text);
+    }
+
+    private void report(String outcome) throws IOException {
+        Files.writeString(
+                clone.resolve("report.xml"),
+                "<testsuite><testcase classname='p.C'>" + outcome + "</testcase></testsuite>");
+    }
+
+    private String run(String command) throws Exception {
+        String line = "unset RAFT_NOT_PACKAGED SUDO_UID; PATH=$PWD/bin:$PATH; " + command;
+        Process process =
+                new ProcessBuilder("sh", "-c", line)
+                        .directory(clone.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                + "status "
+                + process.waitFor();
+    }
+
+    @Test
+    void ordinaryUserInstallsNothingAndLearnsWhatWasSkipped() throws Exception {
+        report("<skipped>org.TestAbortedException: Assumption failed: no Go\n at x</skipped>");
+
+        assertThat(run(VERIFY))
+                .doesNotContain("installed programs", "used sudo")
+                .contains("Skipped 1 test: no Go\n  in C\n")
+                .endsWith("installs what is missing.\nstatus 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {VERIFY, CI, VERIFY + " -Dquick"})
+    void rootGetsProgramsAndAnEngineThatStopsAgain(String command) throws Exception {
+        program("bin/id", "echo 0");
+
+        assertThat(run(command)).contains("installed programs").endsWith("status 0");
+        assertThat(Files.readAllLines(clone.resolve("engine.log"))).contains("up").endsWith("down");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--version", "-DskipTests=true -DskipITs"})
+    void buildWithoutTestsPreparesNothing(String options) throws Exception {
+        program("bin/id", "echo 0");
+
+        assertThat(run(VERIFY + " " + options)).isEqualTo("status 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<skipped>Assumption failed: no Go\n at no shared data at x</skipped>",
+                "<skipped message='void m() is @Disabled'/>",
+                "<skipped/>"
+            })
+    void unexpectedSkipFailsInCi(String outcome) throws Exception {
+        report(outcome);
+
+        assertThat(run(CI + " -Dquick")).contains("CI may not skip").endsWith("status 1");
+    }
+
+    @Test
+    void onlyAnOrdinaryUserMaySkipATestThatNeedsRoot() throws Exception {
+        report("<skipped>this needs root</skipped>");
+        assertThat(run(CI + " -Dquick")).endsWith("status 0");
+
+        program("bin/id", "echo 0");
+        assertThat(run(CI + " -Dquick")).endsWith("status 1");
+    }
+
+    @Test
+    void ciFailsWithTheLinters() throws Exception {
+        program(".ci/lint", "echo \"languages: ${*:-all}\"; false");
+
+        assertThat(run(CI)).contains("languages: all").endsWith("status 1");
+    }
+
+    @Test
+    void reportOfAnEarlierRunIsNoEvidence() throws Exception {
+        run("mvn");
+        program("bin/mvn", "true");
+
+        assertThat(run(CI + " -Dquick")).contains("no test report").endsWith("status 1");
+    }
+
+    @Test
+    void failureOfMavenStays() throws Exception {
+        program("bin/mvn", "exit 7");
+
+        assertThat(run(VERIFY)).endsWith("status 7");
+    }
+}
