@@ -99,8 +99,10 @@ public final class UserJson {
 
     /** Converts the whole file. */
     public <T> T as(Class<T> type, ObjectMapper mapper) throws IOException {
-        try {
-            return mapper.treeToValue(tree, type);
+        try (var parser = new CutFractions(mapper.treeAsTokens(tree))) {
+            T value = mapper.readValue(parser, type);
+            parser.warn(subject);
+            return value;
         } catch (JacksonException e) {
             throw new IOException(subject + " is not " + kind + ": " + mismatch(e), e);
         }

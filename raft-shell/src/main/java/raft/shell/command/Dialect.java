@@ -5,8 +5,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
+import raft.harness.files.FileWarnings;
 import raft.shell.live.Session;
 import raft.shell.live.UsageException;
+import raft.shell.view.TextLines;
 
 import java.io.PrintWriter;
 import java.net.URL;
@@ -55,7 +57,13 @@ public interface Dialect {
                 err.println(notice);
                 err.flush();
             }
-            return parser.setOut(out).setErr(err).execute(words.toArray(String[]::new));
+            parser.setOut(out).setErr(err);
+            return FileWarnings.during(
+                    () -> parser.execute(words.toArray(String[]::new)),
+                    warning -> {
+                        err.println("raft: warning: " + TextLines.abridged(warning));
+                        err.flush();
+                    });
         }
     }
 
