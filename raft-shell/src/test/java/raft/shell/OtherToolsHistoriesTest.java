@@ -737,4 +737,23 @@ final class OtherToolsHistoriesTest {
 
         assertThat(check(REFUSED, history)).contains(":2001:3: expected a map");
     }
+
+    @Test
+    void elementThatNoLineOfALogAppendedMayComeFromAnEarlierLine() throws IOException {
+        assertThat(check(VIOLATION, "0 :ok :txn [[:append 3 42] [:r 3 [41 42]]]\n"))
+                .contains("assumed to have the whole run");
+        assertThat(check(VIOLATION, "0 :ok :txn [[:append 3 42] [:r 3 [42 42]]]\n"))
+                .doesNotContain("whole run");
+    }
+
+    @Test
+    void indexesOfEachProcessAreRefusedWithTheRemedy() throws IOException {
+        String history =
+                edn("0 write 5; 1 read nil -> 6")
+                        .replace(":invoke", ":invoke :index 0")
+                        .replace(":ok", ":ok :index 1");
+
+        assertThat(check(254, history))
+                .contains("through the whole file", "number them in that order");
+    }
 }

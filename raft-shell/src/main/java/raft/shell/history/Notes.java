@@ -107,6 +107,11 @@ final class Notes {
                 anomaly == null
                         ? !model.equals(Models.ECHO)
                         : anomaly.kind() == Anomaly.Kind.UNKNOWN_ELEMENT;
+        // A log has no indexes that would show where it begins.
+        if (format == HistoryFormat.JEPSEN_LOG && anomaly != null && mayExplain) {
+            return "The log is assumed to have the whole run. If it begins in the middle of a run,"
+                    + " earlier operations may explain this violation; check the whole history.";
+        }
         // Some files count from 1.
         return guess.firstIndex() > 1 && mayExplain
                 ? "The file seems to begin in the middle of a run: its first index is %d, not 0. If earlier operations are missing, they may explain this violation; check the whole history."

@@ -32,7 +32,8 @@ final class EventOrder {
                     + event.index()
                     + " comes after event "
                     + last.index()
-                    + ", but indexes must increase";
+                    + ", but indexes must increase through the whole file; put the events into the"
+                    + " order in which they happened, and number them in that order";
         }
         // Time 0 is always accepted, because it can mean that the time is unknown.
         if (last != null && event.timeNanos() < last.timeNanos() && event.timeNanos() != 0) {
