@@ -77,6 +77,22 @@
   <build>
     <finalName>raft-shell</finalName>
     <plugins>
+      <!-- The tests of harness and raft-shell share src/testing. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../harness/src/testing/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The launcher ./raft runs this module's jar in raft-shell/target. The jar's manifest lists the libraries in lib/.
            With a wildcard (lib/*), their order would depend on the file system, and Java ignores its class cache (CDS archive) if the order changes. -->
       <plugin>

@@ -2,6 +2,7 @@ package raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -288,6 +289,8 @@ final class RecoverCommandTest {
 
     private Typed inTerminal(String id, String line) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process version = new ProcessBuilder("sh", "-c", "script --version >/dev/null").start();
+        assumeTrue(version.waitFor() == 0, "no 'script' of util-linux");
         // The program "script" from util-linux runs the command in its own terminal.
         ProcessBuilder builder =
                 new ProcessBuilder(

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.Images;
 import raft.harness.system.ImageSource;
+import raft.testing.InstalledPrograms;
+import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -21,6 +23,7 @@ import java.util.List;
 
 /** Runs the example of docs/compose.md with Docker Compose. */
 @Tag("containers")
+@NeedsPrograms("python3")
 final class ComposeContainersTest {
     private static final Path EXAMPLE = CommandRun.HOME.resolve("docker/examples/compose");
 
@@ -35,6 +38,7 @@ final class ComposeContainersTest {
     @BeforeAll
     static void anEngineAnswers() throws Exception {
         CommandRun.requireContainers();
+        InstalledPrograms.assumeCompose();
         Path jar = CommandRun.HOME.resolve("raft-node/target/raft-node.jar");
         try (Engine engine = Engine.connect()) {
             image = Images.ensure(engine, new ImageSource.NodeJar(jar), System.out::println).net();

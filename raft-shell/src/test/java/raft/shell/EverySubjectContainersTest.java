@@ -12,6 +12,8 @@ import raft.harness.docker.engine.Engine;
 import raft.harness.docker.engine.Images;
 import raft.harness.subject.Subject;
 import raft.harness.system.ImageSource;
+import raft.testing.InstalledPrograms;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
 
 /** Walks through all subjects and all three uses. */
 @Tag("containers")
+@NeedsPrograms("python3")
 final class EverySubjectContainersTest {
     private static final Path EXAMPLES = CommandRun.HOME.resolve("docker/examples");
     private static final Path SOCKETS = CommandRun.HOME.resolve("examples/sockets");
@@ -30,6 +33,7 @@ final class EverySubjectContainersTest {
     @BeforeAll
     static void anEngineAnswers() throws Exception {
         CommandRun.requireContainers();
+        InstalledPrograms.assumeCompose();
         try (Engine engine = Engine.connect()) {
             Images.Ready images =
                     Images.ensure(

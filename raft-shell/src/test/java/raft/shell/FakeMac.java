@@ -1,6 +1,7 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,8 +42,9 @@ final class FakeMac {
         Path bin = Files.createDirectories(folder.resolve("mac"));
         for (String name : PROGRAMS) {
             Path real = Path.of("/usr/bin", name);
-            Files.createSymbolicLink(
-                    bin.resolve(name), Files.exists(real) ? real : Path.of("/bin", name));
+            real = Files.exists(real) ? real : Path.of("/bin", name);
+            assumeTrue(Files.exists(real), "no " + name);
+            Files.createSymbolicLink(bin.resolve(name), real);
         }
         program(bin.resolve("uname"), "if [ \"$1\" = -m ]; then echo arm64; else echo Darwin; fi");
         program(bin.resolve("sysctl"), "[ \"$*\" = '-n hw.memsize' ] && echo 17179869184");

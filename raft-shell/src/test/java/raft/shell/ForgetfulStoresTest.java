@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import raft.harness.netns.Namespaces;
 import raft.harness.workload.Workloads;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.io.StringWriter;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  */
 @Tag("containers") // Like containers, namespaces need real time and the built lab.
 @Tag("nightly") // For each change, EvidenceTest takes all workloads in virtual time.
+@NeedsPrograms("python3")
 final class ForgetfulStoresTest {
     private static final Path FILES =
             Path.of("src/test/resources/raft/shell/durability").toAbsolutePath();

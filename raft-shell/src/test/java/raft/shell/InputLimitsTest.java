@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.testing.NeedsPrograms;
+
 import java.nio.file.Path;
 
 /** Input beyond a limit is bad usage, and the answer is short. */
@@ -19,6 +21,7 @@ final class InputLimitsTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void listsThatAreTooLongOnlyForTheWholeCluster() {
         String lists = "{all:".repeat(4) + "x".repeat(200) + "}".repeat(4);
 
@@ -26,6 +29,7 @@ final class InputLimitsTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void listsThatAreTooDeep() {
         String lists = "{all:".repeat(20) + "x" + "}".repeat(20);
 

@@ -1,11 +1,12 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** Runs {@code .ci/lint} in a small repository. */
+@NeedsPrograms({"git", "shellcheck", "flake8", "mypy", "clang-format", "cppcheck"})
 final class LintTest {
     private static final String BAD_SHELL = "rm $1";
     private static final String BAD_C =
@@ -24,11 +26,6 @@ final class LintTest {
 
     @BeforeEach
     void makeRepository() throws Exception {
-        assumeTrue(
-                run("command -v shellcheck && command -v flake8 && command -v mypy &&"
-                                + " command -v clang-format && command -v cppcheck")
-                        .endsWith("status 0"),
-                "needs shellcheck, flake8, mypy, clang-format and cppcheck");
         write(".ci/exempt", ".ci/lint\nraft\nold\nold.c\nold.py\nm/src/test/java/OldTest.java\n");
         Files.copy(CommandRun.HOME.resolve(".ci/lint"), clone.resolve(".ci/lint"));
         Files.copy(CommandRun.HOME.resolve(".clang-format"), clone.resolve(".clang-format"));

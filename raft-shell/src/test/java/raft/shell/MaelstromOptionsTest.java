@@ -12,6 +12,7 @@ import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryReader;
 import raft.harness.plan.Scenario;
 import raft.harness.search.ScenarioFile;
+import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -34,6 +35,7 @@ final class MaelstromOptionsTest {
 
     @ParameterizedTest
     @CsvSource({"constant, 10, 10", "uniform, 15, 20", "exponential, 30, 1000"})
+    @NeedsPrograms("python3")
     void latencyHasItsMeanAndItsDistribution(String distribution, double leastMax, double mostMax)
             throws IOException {
         test(0, RAFT + "--node-count 3 --faults none --latency 10 --latency-dist " + distribution);
@@ -56,6 +58,7 @@ final class MaelstromOptionsTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void keysNamesAndThePaceOfFaultsAreThoseOfTheCommandLine() throws IOException {
         Files.writeString(folder.resolve("nodes"), "oak\r\nelm\r\n");
         Commands.Ended ended =
@@ -97,6 +100,7 @@ final class MaelstromOptionsTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void replayHasTheNodesOfNodeCountAlsoInOlderFiles() throws IOException {
         test(
                 0,
@@ -117,6 +121,7 @@ final class MaelstromOptionsTest {
 
     @ParameterizedTest
     @CsvSource({"0.01", "10s"})
+    @NeedsPrograms("python3")
     void intervalThatEarlierReleasesAcceptedStillWorks(String interval) {
         test(
                 0,
@@ -126,6 +131,7 @@ final class MaelstromOptionsTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void availabilityIsAViolationOnlyIfRequestsWereNotServed() {
         test(
                 0,

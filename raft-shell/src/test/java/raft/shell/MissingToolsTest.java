@@ -9,6 +9,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.testing.NeedsPrograms;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * Tests {@code .ci/get}, which downloads a missing JDK or Maven. A local HTTP server provides the
  * files.
  */
+@NeedsPrograms("curl")
 final class MissingToolsTest {
     private static final String MAVEN =
             "/org/apache/maven/apache-maven/3.9.16/apache-maven-3.9.16-bin.tar.gz";

@@ -11,6 +11,7 @@ import raft.harness.report.Explained;
 import raft.harness.search.CampaignFolder;
 import raft.harness.why.Diagnosis;
 import raft.shell.view.DiagnosisView;
+import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
  * Tests that the search finds one mistake of each cause, and that the lab explains it truly, with
  * the right rule and function. The benchmark has the others.
  */
+@NeedsPrograms("python3")
 final class MistakesTest {
     @TempDir private Path folder;
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.plan.Simulation;
 import raft.shell.live.Session;
+import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,6 +30,7 @@ final class OtherSimulationTest {
     private final StringWriter out = new StringWriter();
 
     @Test
+    @NeedsPrograms("python3")
     void seedOfAnOldSearchMeansItsSavedScenario() throws IOException {
         Path files = Releases.copy(Releases.FOLDER.resolve("51923053"), folder);
         Path search = Releases.in(files.resolve("store/sim-seeds")).getFirst();

@@ -21,6 +21,7 @@ import raft.harness.sim.NodeCode;
 import raft.harness.sim.SimRun;
 import raft.harness.subject.Simulated;
 import raft.shell.subject.LabFiles;
+import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -33,6 +34,7 @@ import java.util.List;
 
 /** Nights, the project's file and following, for subjects that need no containers. */
 @Tag("packaged")
+@NeedsPrograms("python3")
 final class OtherSubjectsTest {
     private static final Path STORE = CommandRun.HOME.resolve("examples/store.py");
     private static final Path RAFT = CommandRun.HOME.resolve("examples/raft.py");

@@ -1,9 +1,7 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +13,7 @@ import raft.harness.search.ScenarioFile;
 import raft.harness.search.Showed;
 import raft.shell.live.Session;
 import raft.shell.repl.Engine;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,10 +23,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 /** {@code ./raft test --bin}, with the examples of docs/programs.md. */
 @Timeout(300)
+@NeedsPrograms("python3")
 final class ProgramTestTest {
     private static final String STORE = "../examples/store.py";
     private static final String RAFT = "../examples/raft.py";
@@ -65,17 +64,6 @@ final class ProgramTestTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     @TempDir private Path folder;
-
-    @BeforeEach
-    void pythonIsThere() {
-        boolean present =
-                Stream.of(System.getenv("PATH").split(":", -1))
-                        .anyMatch(path -> Files.isExecutable(Path.of(path, "python3")));
-        if (!present) {
-            System.out.println("skipped: no python3 to run the examples with");
-        }
-        assumeTrue(present, "no python3");
-    }
 
     private int test(String... words) {
         List<String> all = new ArrayList<>(List.of("test", "--store", folder.toString()));

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.netns.Namespaces;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,12 +94,14 @@ final class ReadmeTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void nodesThatNeverTalkGiveAViolation() throws Exception {
         assertThat(run(STORE, 1)).contains("VIOLATION: the history is not linearizable");
     }
 
     @Test
     @Tag("nightly")
+    @NeedsPrograms("python3")
     void theRaftInPythonIsValid() throws Exception {
         assertThat(run(RAFT, 0)).contains("VALID");
         assertThat(run(SEARCH, 0)).contains("100");
@@ -106,6 +109,7 @@ final class ReadmeTest {
 
     @Test
     @Tag("nightly")
+    @NeedsPrograms({"python3", "gcc"})
     void theRaftWithSocketsIsValid() throws Exception {
         String problem = Namespaces.problem();
         assumeTrue(problem.isEmpty(), problem);

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.plan.Simulation;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.io.StringWriter;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.Arrays;
 
 /** A scenario of another simulation is a regression test for the user's program. */
+@NeedsPrograms("python3")
 final class RegressionScenarioTest {
     private static final Path RELEASE = Releases.FOLDER.resolve("51923053");
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import raft.shell.command.Dialect;
 import raft.shell.live.Session;
 import raft.shell.repl.LineWords;
+import raft.testing.InstalledPrograms;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -78,6 +79,9 @@ final class ReleasedCommandsTest {
     @ParameterizedTest
     @MethodSource("cases")
     void commandGivesItsResult(Case given) throws IOException {
+        if (given.line.contains(".py")) {
+            InstalledPrograms.assume("python3");
+        }
         String line =
                 given.line.replace("{files}", Releases.copy(given.release, folder).toString());
         List<String> words = LineWords.commands(line).getFirst();

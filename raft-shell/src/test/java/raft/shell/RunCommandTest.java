@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.netns.Namespaces;
+import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 
 /** Tests {@code --run}. */
 @Tag("containers") // Like containers, namespaces need real time and the built lab.
+@NeedsPrograms({"python3", "gcc"})
 final class RunCommandTest {
     private static final Path SOCKETS = CommandRun.HOME.resolve("examples/sockets");
 

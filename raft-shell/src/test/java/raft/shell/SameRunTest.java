@@ -16,6 +16,7 @@ import raft.harness.search.Showed;
 import raft.harness.sim.SimRun;
 import raft.shell.live.Session;
 import raft.shell.subject.ProgramOptions;
+import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 
 /** A replay is the same run as its original, or the lab says that it is not. */
 @Timeout(300)
+@NeedsPrograms("python3")
 final class SameRunTest {
     private static final Path RAFT = CommandRun.HOME.resolve("examples/raft.py");
     private static final Path QUORUM =

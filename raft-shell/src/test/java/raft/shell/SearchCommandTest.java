@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.netns.Namespaces;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 /** Tests the search on nodes with sockets. */
 @Tag("containers") // Like containers, namespaces need real time and the built lab.
 @Tag("nightly")
+@NeedsPrograms({"python3", "gcc"})
 final class SearchCommandTest {
     private static final Path SOCKETS = CommandRun.HOME.resolve("examples/sockets");
 

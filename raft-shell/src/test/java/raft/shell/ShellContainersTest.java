@@ -213,7 +213,7 @@ final class ShellContainersTest {
         closed.type("up docker --nodes 2\npartition n1");
         closed.await("fault", () -> closed.said().contains("fault 1"));
         // A closed terminal sends this signal to its processes.
-        Process hangUp = new ProcessBuilder("kill", "-HUP", Long.toString(closed.pid())).start();
+        Process hangUp = new ProcessBuilder("sh", "-c", "kill -HUP " + closed.pid()).start();
         assertThat(hangUp.waitFor()).isZero();
         closed.awaitEnd();
         assertThat(closed.err()).doesNotContain("\tat ");

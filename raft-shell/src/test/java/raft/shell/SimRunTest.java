@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.shell.command.OwnProcess;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.io.StringWriter;
@@ -41,6 +42,7 @@ final class SimRunTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void searchInWhichNoWriteSucceedsDoesNotPassEvenAfterAMerge() throws Exception {
         String search =
                 "sim run --count 2 --time-limit 2s --bin " + refusing("\"write\", \"cas\"", 14);
@@ -63,6 +65,7 @@ final class SimRunTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void searchOfAProgramWithoutCompareAndSetCanPass() throws Exception {
         Commands.Ended search =
                 new Commands(root)
@@ -139,7 +142,7 @@ final class SimRunTest {
                 assertThat(process.isAlive()).as(Files.readString(out)).isTrue();
                 Thread.sleep(50);
             }
-            new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start().waitFor();
+            new ProcessBuilder("sh", "-c", "kill -INT " + process.pid()).start().waitFor();
             assertThat(process.waitFor()).as(Files.readString(out)).isZero();
             assertThat(out).content().containsPattern("no violation in [0-9]+ runs\nSaved in ");
         } finally {

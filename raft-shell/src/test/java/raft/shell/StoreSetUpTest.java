@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.netns.Namespaces;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 
 /** Runs a store that needs what production stores need: a file, a name, a token and unsealing. */
 @Tag("containers")
+@NeedsPrograms({"python3", "gcc"})
 final class StoreSetUpTest {
     private static final String TOKEN = "t0ken-of-the-user";
     private static final String KEY = "key-of-the-cluster";

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import raft.checker.history.HistoryFormat;
 import raft.checker.history.HistoryReader;
 import raft.checker.history.TxnStep;
+import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -226,6 +227,7 @@ final class TransactionsTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void programWithoutTheWorkloadsOperationsIsNotAccused() throws IOException {
         String test = "test --time-limit 2 --bin ";
 
@@ -238,6 +240,7 @@ final class TransactionsTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void programThatAbortsEveryAppendIsNotValid() throws IOException {
         Path program =
                 raft(
@@ -268,6 +271,7 @@ final class TransactionsTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void correctRaftIsStrictlySerializable() throws IOException {
         String out =
                 run(
@@ -288,6 +292,7 @@ final class TransactionsTest {
 
     @Test
     @Tag("nightly")
+    @NeedsPrograms("python3")
     void staleReadsAreExplainedWithTheirCycleAndTheFaults() throws IOException {
         String test =
                 "test -w txn-list-append --seed 1 --time-limit 8 --faults partition --bin "
@@ -315,6 +320,7 @@ final class TransactionsTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void programCanBuildOnAServiceThatItAsksBeforeItAnswersInit() throws IOException {
         Path program =
                 file(

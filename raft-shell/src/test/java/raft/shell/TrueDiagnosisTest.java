@@ -16,6 +16,7 @@ import raft.harness.why.Diagnosis;
 import raft.harness.why.Facts;
 import raft.harness.why.Failure;
 import raft.harness.why.Inquiry;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import java.util.List;
  * A property of {@code why}: for any node at any moment of a run, every sentence about its state
  * and about an entry agrees with what the nodes really did.
  */
+@NeedsPrograms({"python3", "gcc"})
 final class TrueDiagnosisTest {
     private static final Path SOCKETS = CommandRun.HOME.resolve("examples/sockets");
     private static final int MOMENTS = 12;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import raft.harness.docker.engine.FaultTools;
 import raft.harness.netns.Namespaces;
 import raft.harness.os.User;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 
 /** A node of {@code --run} can change none of the user's files, and is not blamed for that. */
 @Tag("containers") // Like containers, namespaces need real time and the built lab.
+@NeedsPrograms({"python3", "gcc"})
 final class UserFilesTest {
     private static final Path SCRIPT = Path.of("src/test/resources/user-files/run");
     private static final boolean IS_ROOT = User.ofProcess().isRoot();

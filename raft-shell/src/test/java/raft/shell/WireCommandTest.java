@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.netns.Namespaces;
+import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * Tests that the lab reads the messages of the example with sockets, whose client has no status.
  */
 @Tag("containers") // Like containers, namespaces need real time and the built lab.
+@NeedsPrograms({"python3", "gcc"})
 final class WireCommandTest {
     private static final Path SOCKETS = CommandRun.HOME.resolve("examples/sockets");
 

@@ -12,6 +12,7 @@ import raft.harness.plan.Scenario;
 import raft.harness.program.Abilities;
 import raft.harness.program.Program;
 import raft.harness.sim.SimRun;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.List;
  * it.
  */
 @Timeout(600)
+@NeedsPrograms("go")
 class EtcdRaftTest {
     private static final Path SOURCE = Path.of("../examples/etcd-raft/main.go");
     private static final Path GO_PATH =

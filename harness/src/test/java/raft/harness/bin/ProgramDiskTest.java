@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.docker.engine.FaultTools;
 import raft.harness.program.Program;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.util.List;
  * Tests kills in the middle of saving and power losses, on a program that executes each line as
  * Python.
  */
+@NeedsPrograms("python3")
 final class ProgramDiskTest {
     private static final String PROGRAM =
 """

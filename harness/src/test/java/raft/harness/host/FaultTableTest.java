@@ -24,6 +24,7 @@ import raft.harness.program.Program;
 import raft.harness.protocol.ProtocolSystem;
 import raft.harness.system.Operator;
 import raft.harness.system.SystemUnderTest;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -64,6 +65,7 @@ final class FaultTableTest {
 
     @ParameterizedTest
     @CsvSource({"'`--bin`, virtual time', raft.py", "'`--bin`, real time', store.py"})
+    @NeedsPrograms("python3")
     void programs(String column, String example) throws Exception {
         String whyNoTools = FaultTools.find(_ -> {}).whyNot();
         assumeTrue(whyNoTools.isEmpty(), whyNoTools);

@@ -11,6 +11,7 @@ import raft.harness.cluster.Tempo;
 import raft.harness.docker.engine.FaultTools;
 import raft.harness.faults.Needs;
 import raft.harness.host.Tool;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Tests fast clocks on a Python program. */
+@NeedsPrograms("python3")
 final class FastClocksTest {
     /** At true speed, each wait would take longer than the test may. */
     private static final String PROGRAM =

@@ -14,6 +14,7 @@ import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Needs;
 import raft.harness.host.Tool;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Tests the launcher on a Python program, which tells what it sees. */
+@NeedsPrograms("python3")
 final class LauncherTest {
     private static final String PROGRAM =
 """

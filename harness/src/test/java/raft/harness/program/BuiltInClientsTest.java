@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import raft.harness.files.ShellWords;
+import raft.testing.NeedsPrograms;
 
 import tools.jackson.databind.JsonNode;
 
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Checks what the clients for HTTP and Redis conclude from a node's answers. */
+@NeedsPrograms("python3")
 final class BuiltInClientsTest {
     private static final String HTTP =
             "--http-read 'GET /{key}' --http-write 'PUT /{key}?{value}' ";

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.cluster.NodeStatus;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+@NeedsPrograms("python3")
 final class ClientStatusTest {
     @TempDir private Path folder;
 

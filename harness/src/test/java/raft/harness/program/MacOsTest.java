@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import raft.harness.os.MacOs;
 import raft.harness.os.OperatingSystem;
 import raft.harness.os.Signal;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.util.List;
 
 /** Runs the lab's code for macOS. On Linux, a script translates the options of macOS's ps. */
 @Timeout(60)
+@NeedsPrograms({"ps", "perl"})
 final class MacOsTest {
     /** One child drops the mark, the other leaves the process group. Each prints its ID. */
     private static final String PROGRAM =

@@ -7,6 +7,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import raft.testing.NeedsPrograms;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The kit must never say "did not happen" about a request that may have arrived. */
+@NeedsPrograms("python3")
 final class PythonKitTest {
     @TempDir private Path folder;
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.program.Program;
 import raft.harness.program.ProgramFiles;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,6 +60,7 @@ final class ProgramChangeTest {
     }
 
     @Test
+    @NeedsPrograms("git")
     void gitOverrulesTheTimesOfACheckout() throws Exception {
         git("init -q && git add . && git commit -qm failure");
         write("node.sh", "bug", 300);

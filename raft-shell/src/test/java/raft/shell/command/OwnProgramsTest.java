@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import raft.harness.files.Git;
 import raft.harness.os.User;
 import raft.harness.plan.NodeChoice;
+import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,6 +60,7 @@ final class OwnProgramsTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void everyOtherCommandNeedsIt() throws IOException {
         Path delivered = file("project/regressions/python3", "");
         for (NodeChoice nodes :
@@ -84,6 +86,7 @@ final class OwnProgramsTest {
     }
 
     @Test
+    @NeedsPrograms("python3")
     void fileInTheProjectsRepositoryNeedsNone() {
         Git.ask(project, "init");
         assertThat(own.includes(bin(node + " --fast"), saved)).isFalse();

@@ -11,6 +11,7 @@ import raft.harness.files.ShellWords;
 import raft.harness.run.Parameters;
 import raft.shell.GoldenFile;
 import raft.shell.live.UsageException;
+import raft.testing.InstalledPrograms;
 
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -53,19 +54,32 @@ final class CommandLinesTest {
         program("real-disk", ",\"lab\":{\"disk\":true}", "cat >/dev/null");
         program("virtual", ",\"lab\":{\"steps\":true}", STEP);
         program("virtual-disk", ",\"lab\":{\"steps\":true,\"disk\":true}", STEP);
-        Files.writeString(
-                folder.resolve("compose.yml"), "services: {a: {image: db}, b: {image: db}}");
         Files.writeString(folder.resolve("plan.json"), "{\"schema\":3,\"faults\":[]}");
         Files.copy(TABLE.resolveSibling("test-scenario.json"), folder.resolve("scenario.json"));
 
+        assertOutcomes(TABLE);
+    }
+
+    /** These lines depend on the services of a file, which only Compose can read. */
+    @Test
+    void servicesOfAComposeFileAreTheNodes() throws Exception {
+        InstalledPrograms.assumeCompose();
+        program("real", "", "cat >/dev/null");
+        Files.writeString(
+                folder.resolve("compose.yml"), "services: {a: {image: db}, b: {image: db}}");
+
+        assertOutcomes(TABLE.resolveSibling("test-commands-compose.txt"));
+    }
+
+    private void assertOutcomes(Path table) throws Exception {
         StringBuilder seen = new StringBuilder();
-        for (String line : Files.readAllLines(TABLE)) {
+        for (String line : Files.readAllLines(table)) {
             if (line.startsWith("$ ")) {
                 String outcome = outcome(line.substring(2).replace("DIR", folder.toString()));
                 seen.append(line).append('\n').append(neutral(outcome)).append("\n\n");
             }
         }
-        GoldenFile.assertSame(TABLE, seen.toString());
+        GoldenFile.assertSame(table, seen.toString());
     }
 
     private void program(String name, String abilities, String rest) throws IOException {

@@ -1,0 +1,48 @@
+package raft.testing;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+import raft.harness.files.FileTools;
+
+import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
+
+/** Skips the tests whose programs this machine lacks; see {@link NeedsPrograms}. */
+public final class InstalledPrograms implements BeforeAllCallback, BeforeEachCallback {
+    /** Skips the running test unless each of these programs is on the PATH. */
+    public static void assume(String... programs) {
+        for (String program : programs) {
+            assumeTrue(
+                    FileTools.program(program, System.getenv("PATH")).isPresent(), "no " + program);
+        }
+    }
+
+    /** Skips the running test without Compose, which is a plugin or a program of its own. */
+    public static void assumeCompose() throws IOException, InterruptedException {
+        String question = "(command -v docker-compose || docker compose version) >/dev/null 2>&1";
+        assumeTrue(
+                new ProcessBuilder("sh", "-c", question).start().waitFor() == 0,
+                "no Docker Compose");
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        assumeNeedsOf(context.getRequiredTestClass());
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        assumeNeedsOf(context.getRequiredTestMethod());
+    }
+
+    private static void assumeNeedsOf(AnnotatedElement test) {
+        NeedsPrograms needs = test.getAnnotation(NeedsPrograms.class);
+        if (needs != null) {
+            assume(needs.value());
+        }
+    }
+}
