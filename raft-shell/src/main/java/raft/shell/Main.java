@@ -19,6 +19,7 @@ import raft.shell.command.InSession;
 import raft.shell.command.OwnProcess;
 import raft.shell.command.SafeOutput;
 import raft.shell.command.ShortHelp;
+import raft.shell.command.TypedPaths;
 import raft.shell.drive.ClientCommand;
 import raft.shell.history.CheckCommand;
 import raft.shell.history.HistoryCommand;
@@ -42,6 +43,7 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntSupplier;
@@ -285,6 +287,7 @@ public final class Main implements Runnable {
     private static CommandLine withRules(
             CommandLine commandLine, IntSupplier columns, IntSupplier sentence) {
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.registerConverter(Path.class, TypedPaths::of);
         commandLine.setExpandAtFiles(false); // ArgumentFiles has done that.
         // If a handler below fails, picocli would otherwise return 1, which means "violation".
         commandLine.setExitCodeExceptionMapper(problem -> ExitStatus.FAILURE);
@@ -304,7 +307,7 @@ public final class Main implements Runnable {
                             || problem.getCause() instanceof PlaceholderException) {
                         refuse(failing, String.valueOf(problem.getMessage()), sentence);
                     } else {
-                        refuse(failing, String.valueOf(problem.getMessage()), sentence);
+                        refuse(failing, ProjectFile.located(problem), sentence);
                         String path = failing.getCommandSpec().qualifiedName(" ");
                         complain(failing, "'" + path + " --help' shows all options", sentence);
                     }

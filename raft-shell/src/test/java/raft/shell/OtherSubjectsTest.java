@@ -139,7 +139,7 @@ final class OtherSubjectsTest {
         Files.writeString(project.resolve("raft.options"), "--bin python3 node.py");
         CommandRun wrong = inProject("wrong", "nightly");
         assertThat(wrong.awaitEnd()).isEqualTo(254);
-        assertThat(wrong.err()).contains("raft.options: --bin needs one value");
+        assertThat(wrong.err()).contains("raft.options:1: --bin needs one value");
     }
 
     @Test

@@ -52,8 +52,33 @@ public final class ShellWords {
      * @throws IllegalArgumentException if a quote is not closed
      */
     public static List<String> split(String text) {
-        List<String> words = new ArrayList<>();
+        return words(text).stream()
+                .map(Word::text)
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** A word and the line in which it begins, counted from 1. */
+    public record Word(String text, int line) {}
+
+    /** A text ends inside quotes. */
+    public static final class OpenQuoteException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        /** The line in which the unfinished word begins. */
+        public final int line;
+
+        private OpenQuoteException(char quote, int line) {
+            super("the quote " + quote + " is not closed");
+            this.line = line;
+        }
+    }
+
+    /** As {@link #split}, with the line of each word. */
+    public static List<Word> words(String text) {
+        List<Word> words = new ArrayList<>();
         StringBuilder word = null;
+        int wordStart = 0;
+        int line = 1;
         char quote = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -67,14 +92,18 @@ public final class ShellWords {
                 i++;
             } else if (quote == 0 && Character.isWhitespace(c)) {
                 if (word != null) {
-                    words.add(word.toString());
+                    words.add(new Word(word.toString(), line));
                 }
                 word = null;
             } else if (c == '#' && word == null) {
                 int end = text.indexOf('\n', i);
                 i = end < 0 ? text.length() : end;
             } else {
-                word = word == null ? new StringBuilder() : word;
+                if (word == null) {
+                    word = new StringBuilder();
+                    line += lineEnds(text.substring(wordStart, i));
+                    wordStart = i;
+                }
                 if (escapes) {
                     word.append(text.charAt(++i));
                 } else if (c == quote) {
@@ -87,12 +116,16 @@ public final class ShellWords {
             }
         }
         if (quote != 0) {
-            throw new IllegalArgumentException("the quote " + quote + " is not closed");
+            throw new OpenQuoteException(quote, line);
         }
         if (word != null) {
-            words.add(word.toString());
+            words.add(new Word(word.toString(), line));
         }
         return words;
+    }
+
+    private static int lineEnds(String text) {
+        return (int) text.chars().filter(c -> c == '\n').count();
     }
 
     public static String line(List<String> words) {

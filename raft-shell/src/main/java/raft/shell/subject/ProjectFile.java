@@ -6,15 +6,19 @@ import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.OverwrittenOptionException;
 import picocli.CommandLine.ParameterException;
 
 import raft.harness.files.FileFormat;
+import raft.harness.files.FileWarnings;
 import raft.harness.files.NewerFormatException;
 import raft.harness.files.ShellWords;
+import raft.harness.files.ShellWords.Word;
 import raft.harness.files.UserText;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
 import raft.shell.command.Trust;
+import raft.shell.command.TypedPaths;
 import raft.shell.live.Session;
 import raft.shell.view.TextLines;
 
@@ -24,9 +28,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.Stack;
 
@@ -61,11 +67,14 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
         }
     }
 
-    /** A command that takes options from the file. */
+    /** A command that takes options from the file. Each is registered as a service. */
     public interface User {
         /** Receives the line to print first. */
         void tookOptions(String line);
     }
+
+    /** The file and line of each option that the command took, by the option's long name. */
+    private final Map<String, List<String>> places = new HashMap<>();
 
     private @Nullable Session session;
 
@@ -78,6 +87,7 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
     @SuppressWarnings("JdkObsolete") // picocli passes a Stack.
     public boolean preprocess(
             Stack<String> arguments, CommandSpec spec, ArgSpec none, Map<String, Object> info) {
+        places.clear();
         Path file = Home.projectFile();
         Set<String> given = given(arguments, spec);
         if (file == null || isComplete(given, spec)) {
@@ -91,31 +101,25 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
             given.add("--store"); // The shell's command line counts too.
         }
         List<String> taken = new ArrayList<>();
-        for (List<String> option : options(file, spec)) {
-            String name =
-                    option.getFirst().equals("--image") && spec.findOption("--node-image") != null
-                            ? "--node-image"
-                            : option.getFirst();
+        List<String> ignored = new ArrayList<>();
+        for (WrittenOption option : options(file, spec)) {
+            String name = option.name().text();
+            if (name.equals("--image") && spec.findOption("--node-image") != null) {
+                name = "--node-image";
+            }
             OptionSpec known = spec.findOption(name);
             if (known == null && NAMING.contains(name)) {
+                places.clear();
                 return false;
             }
-            if (known == null && spec.name().equals("test")) {
-                throw problem(file, spec, "'test' has no option " + name + "; correct it");
+            if (known == null) {
+                leaveOut(option, file, spec);
+                ignored.add(name + " in line " + option.name().line());
+                continue;
             }
-            if (known != null && option.size() - 1 != Math.min(1, known.arity().max())) {
-                throw problem(
-                        file,
-                        spec,
-                        name
-                                + (known.arity().max() == 0
-                                        ? " takes no value; remove it"
-                                        : " needs one value; put quotes around a value with"
-                                                + " spaces"));
-            }
-            if (known != null && !given.contains(known.longestName())) {
-                taken.add(known.longestName());
-                taken.addAll(option.subList(1, option.size()));
+            requireValues(option, Math.min(1, known.arity().max()), file, spec);
+            if (!given.contains(known.longestName())) {
+                taken.addAll(take(known.longestName(), option, file));
             }
         }
         List<String> words = RelativePaths.rebased(taken, file.resolveSibling(""));
@@ -124,14 +128,107 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
         }
         words.reversed().forEach(arguments::push);
         if (spec.userObject() instanceof User user) {
-            user.tookOptions(
-                    shown(file)
-                            + ": "
-                            + (words.isEmpty()
-                                    ? "no options"
-                                    : TextLines.abridged(ShellWords.line(words))));
+            user.tookOptions(shown(file) + ": " + summary(words, ignored));
         }
         return false;
+    }
+
+    private static String summary(List<String> taken, List<String> ignored) {
+        String options =
+                taken.isEmpty() ? "no options" : TextLines.abridged(ShellWords.line(taken));
+        if (ignored.isEmpty()) {
+            return options;
+        }
+        return options
+                + " (this command ignores "
+                + TextLines.abridged(String.join(", ", ignored))
+                + ")";
+    }
+
+    /** Returns an option's words for the command line, and remembers its place. */
+    private List<String> take(String name, WrittenOption option, Path file) {
+        String place = place(file, option.name().line());
+        places.computeIfAbsent(name, _ -> new ArrayList<>()).add(place);
+        if (option.values().isEmpty()) {
+            return List.of(name);
+        }
+        String value = option.values().getFirst().text();
+        if (RelativePaths.takesPath(name) && TypedPaths.needsShell(value)) {
+            FileWarnings.warn(
+                    "%s: only ~ and $HOME are expanded in '%s'; write the path in full"
+                            .formatted(place, value));
+        }
+        return List.of(name, RelativePaths.withHome(name, value));
+    }
+
+    /** Handles an option that this command lacks. Only {@code test} must have every option. */
+    private static void leaveOut(WrittenOption option, Path file, CommandSpec spec) {
+        Word name = option.name();
+        if (spec.name().equals("test")) {
+            throw problem(
+                    file,
+                    name.line(),
+                    spec,
+                    "'test' has no option " + name.text() + "; correct it");
+        }
+        if (!KnownOptions.NAMES.contains(name.text())) {
+            FileWarnings.warn(
+                    "%s: %s is ignored, because no command that reads this file has it; correct it"
+                            .formatted(place(file, name.line()), name.text()));
+        }
+        for (Word word : option.misspelledOptions()) {
+            FileWarnings.warn(place(file, word.line()) + ": " + WrittenOption.whyNoOption(word));
+        }
+    }
+
+    /** The options of all commands that read the file. Finding them is slow and rarely needed. */
+    private static final class KnownOptions {
+        static final List<String> NAMES =
+                ServiceLoader.load(User.class, User.class.getClassLoader()).stream()
+                        .map(command -> CommandSpec.forAnnotatedObject(command.get()))
+                        .flatMap(command -> command.optionsMap().keySet().stream())
+                        .toList();
+    }
+
+    private static void requireValues(
+            WrittenOption option, int count, Path file, CommandSpec spec) {
+        List<Word> values = option.values();
+        if (values.size() == count) {
+            return;
+        }
+        Word name = option.name();
+        List<Word> strays = new ArrayList<>(option.misspelledOptions());
+        if (values.size() > count && values.get(count).line() > name.line()) {
+            strays.add(values.get(count));
+        }
+        if (!strays.isEmpty()) {
+            Word stray = strays.getFirst();
+            throw problem(file, stray.line(), spec, WrittenOption.whyNoOption(stray));
+        }
+        String rule =
+                count == 0
+                        ? " takes no value; remove it"
+                        : " needs one value; put quotes around a value with spaces";
+        throw problem(file, name.line(), spec, name.text() + rule);
+    }
+
+    /** Returns the message of a usage error, with the line if the option came from the file. */
+    public static String located(ParameterException problem) {
+        ArgSpec argument =
+                problem instanceof OverwrittenOptionException twice
+                        ? twice.getOverwritten()
+                        : problem.getArgSpec();
+        CommandSpec command = problem.getCommandLine().getCommandSpec();
+        if (command.preprocessor() instanceof ProjectFile file
+                && argument instanceof OptionSpec option) {
+            List<String> found = file.places.get(option.longestName());
+            if (found != null) {
+                return String.join(" and ", found.stream().distinct().toList())
+                        + ": "
+                        + problem.getMessage();
+            }
+        }
+        return String.valueOf(problem.getMessage());
     }
 
     /** Returns the long names of the options on the command line, and the other words. */
@@ -164,16 +261,16 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
     }
 
     /** Returns each option of the file with its values. */
-    private static List<List<String>> options(Path file, CommandSpec spec) {
+    private static List<WrittenOption> options(Path file, CommandSpec spec) {
         if (!Files.isRegularFile(file)) {
             throw new RefusedException(
                     spec, shown(file) + " is a pipe or a device; replace it by a file");
         }
-        List<String> words;
+        List<Word> words;
         try {
             String text = UserText.readWords(file, SIZE_MAX);
             FileFormat.OPTIONS.requireKnownComment(text.lines().findFirst().orElse(""), file);
-            words = ShellWords.split(text);
+            words = ShellWords.words(text);
         } catch (NewerFormatException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         } catch (AccessDeniedException e) {
@@ -181,27 +278,29 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
                     spec, "you may not read " + shown(file) + "; change its permissions");
         } catch (IOException e) {
             throw new RefusedException(spec, String.valueOf(e.getMessage()));
-        } catch (IllegalArgumentException e) {
-            throw problem(file, spec, e.getMessage() + "; correct the file, or remove it");
+        } catch (ShellWords.OpenQuoteException e) {
+            throw problem(file, e.line, spec, e.getMessage() + "; close it");
         }
-        List<List<String>> options = new ArrayList<>();
-        for (String word : words) {
-            boolean isValue = !options.isEmpty() && options.getLast().size() == 1;
-            if (word.startsWith("@") && !isValue) {
-                throw problem(
-                        file, spec, "it cannot include " + word + "; copy those options into it");
-            } else if (word.matches("--?[a-z][-a-z]*(=.*)?")) {
-                options.add(new ArrayList<>(List.of(word.split("=", 2))));
-            } else if (options.isEmpty()) {
+        List<WrittenOption> options = new ArrayList<>();
+        for (Word word : words) {
+            String text = word.text();
+            boolean isValue = !options.isEmpty() && options.getLast().values().isEmpty();
+            if (text.startsWith("@") && !isValue) {
                 throw problem(
                         file,
+                        word.line(),
                         spec,
-                        "'"
-                                + word
-                                + "' is not an option; write options as on the command line, for"
-                                + " example --bin ./my-node");
+                        "it cannot include " + text + "; copy those options into it");
+            } else if (text.matches("--?[a-z][-a-z]*(=.*)?")) {
+                String[] parts = text.split("=", 2);
+                options.add(new WrittenOption(new Word(parts[0], word.line()), new ArrayList<>()));
+                if (parts.length == 2) {
+                    options.getLast().values().add(new Word(parts[1], word.line()));
+                }
+            } else if (options.isEmpty()) {
+                throw problem(file, word.line(), spec, WrittenOption.whyNoOption(word));
             } else {
-                options.getLast().add(word);
+                options.getLast().values().add(word);
             }
         }
         return options;
@@ -211,7 +310,11 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
         return Path.of("").toAbsolutePath().relativize(file).toString();
     }
 
-    private static ParameterException problem(Path file, CommandSpec spec, String words) {
-        return new ParameterException(spec.commandLine(), shown(file) + ": " + words);
+    private static String place(Path file, int line) {
+        return shown(file) + ":" + line;
+    }
+
+    private static ParameterException problem(Path file, int line, CommandSpec spec, String words) {
+        return new ParameterException(spec.commandLine(), place(file, line) + ": " + words);
     }
 }

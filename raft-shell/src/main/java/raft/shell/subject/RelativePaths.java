@@ -1,7 +1,9 @@
 package raft.shell.subject;
 
 import raft.harness.files.ShellWords;
+import raft.shell.command.TypedPaths;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +25,17 @@ final class RelativePaths {
     private static final String CLASS_PATH = "(.*:)?[^:]*(/\\*|\\.jar)(:.*)?";
 
     private RelativePaths() {}
+
+    static boolean takesPath(String option) {
+        return PATHS.contains(option);
+    }
+
+    /** Expands the home folder in an option's value, if that value is a path. */
+    static String withHome(String option, String value) {
+        String expanded = TypedPaths.expanded(value);
+        boolean mayBePath = COMMANDS.contains(option) || option.equals("--system");
+        return takesPath(option) || (mayBePath && new File(expanded).exists()) ? expanded : value;
+    }
 
     /**
      * @param words options, each followed by its value
