@@ -1,0 +1,52 @@
+package raft.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import raft.harness.netns.Namespaces;
+import raft.testing.NeedsPrograms;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A project of each release still runs with its options, names, plan and client in Java. */
+@Tag("containers")
+@NeedsPrograms({"python3", "gcc"})
+final class ReleasedProjectsTest {
+    @TempDir private Path folder;
+
+    static List<Path> projects() throws IOException {
+        return Releases.all().stream()
+                .map(release -> release.resolve("project"))
+                .filter(Files::isDirectory)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("projects")
+    void projectRunsAndItsMessagesAreChecked(Path project) throws Exception {
+        String problem = Namespaces.problem();
+        assumeTrue(problem.isEmpty(), problem);
+        String command =
+                "test --nodes 3 --client LabClient.java --plan plan.json --time-limit 10s --output"
+                        + " json";
+
+        CommandRun run =
+                CommandRun.start(
+                        folder,
+                        Releases.copy(project, folder),
+                        List.of(),
+                        List.of(command.split(" ")));
+
+        // On a busy machine, such a short run may have too little evidence.
+        assertThat(run.awaitEnd()).as(run::said).isIn(0, 2);
+        assertThat(run.json().findValues("checked").toString()).as(run::said).contains("votes");
+    }
+}
