@@ -8,6 +8,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.testing.NeedsPrograms;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /** Runs README's test command and CI's in a small clone. Its programs only say that they ran. */
+@NeedsPrograms("setsid")
 final class VerifyScriptTest {
     private static final String VERIFY = "./raft dev verify";
     private static final String CI = "bash .ci/run";
@@ -41,8 +44,8 @@ final class VerifyScriptTest {
         program("bin/sudo", "echo used sudo");
         program("bin/id", "echo 1000");
         // With the lowest priority, the linters would wait for all other tests.
-        program("bin/chrt", "false");
-        program("bin/nice", "shift 2; exec \"$@\"");
+
+        program("bin/chrt", "shift 2; exec \"$@\"");
         program(
                 "bin/mvn",
                 "mkdir -p %s && cp report.xml %s/TEST-x.xml".formatted(REPORTS, REPORTS));
@@ -121,9 +124,10 @@ final class VerifyScriptTest {
     }
 
     @Test
-    void ciFailsWithTheLinters() throws Exception {
+    void failedStaticCheckFailsTheCommand() throws Exception {
         program(".ci/lint", "echo \"languages: ${*:-all}\"; false");
 
+        assertThat(run(VERIFY)).contains("languages: java").endsWith("status 1");
         assertThat(run(CI)).contains("languages: all").endsWith("status 1");
     }
 
