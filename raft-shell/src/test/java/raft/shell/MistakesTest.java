@@ -24,7 +24,7 @@ import java.nio.file.Path;
  * Tests that the search finds one mistake of each cause, and that the lab explains it truly, with
  * the right rule and function. The benchmark has the others.
  */
-@NeedsPrograms("python3")
+@NeedsPrograms({"python3", "gcc"})
 final class MistakesTest {
     @TempDir private Path folder;
 

@@ -80,7 +80,8 @@ final class ReleasedCommandsTest {
     @MethodSource("cases")
     void commandGivesItsResult(Case given) throws IOException {
         if (given.line.contains(".py")) {
-            InstalledPrograms.assume("python3");
+            // The launcher, which gcc builds, watched the disk in the saved runs.
+            InstalledPrograms.assume("python3", "gcc");
         }
         String line =
                 given.line.replace("{files}", Releases.copy(given.release, folder).toString());

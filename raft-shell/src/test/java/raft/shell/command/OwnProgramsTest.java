@@ -86,7 +86,7 @@ final class OwnProgramsTest {
     }
 
     @Test
-    @NeedsPrograms("python3")
+    @NeedsPrograms({"python3", "git"})
     void fileInTheProjectsRepositoryNeedsNone() {
         Git.ask(project, "init");
         assertThat(own.includes(bin(node + " --fast"), saved)).isFalse();
