@@ -75,7 +75,13 @@ final class EvidenceTest {
                 parameters.origin(),
                 (_, _) -> cluster,
                 new TestRun.Control(
-                        root, Budget.DEFAULT, _ -> {}, _ -> {}, () -> false, List.of(), new Secrets()));
+                        root,
+                        Budget.DEFAULT,
+                        _ -> {},
+                        _ -> {},
+                        () -> false,
+                        List.of(),
+                        new Secrets()));
     }
 
     private static List<String> failedGates(Results results) {

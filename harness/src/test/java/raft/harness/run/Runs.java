@@ -104,6 +104,7 @@ public final class Runs {
                 policy,
                 given.origin(),
                 starter,
-                new TestRun.Control(root, budget, progress, _ -> {}, stop, List.of(), new Secrets()));
+                new TestRun.Control(
+                        root, budget, progress, _ -> {}, stop, List.of(), new Secrets()));
     }
 }

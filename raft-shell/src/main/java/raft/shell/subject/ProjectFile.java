@@ -12,6 +12,7 @@ import picocli.CommandLine.ParameterException;
 import raft.harness.files.FileFormat;
 import raft.harness.files.FileWarnings;
 import raft.harness.files.NewerFormatException;
+import raft.harness.files.SecretVariables;
 import raft.harness.files.ShellWords;
 import raft.harness.files.ShellWords.Word;
 import raft.harness.files.UserText;
@@ -135,7 +136,9 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
 
     private static String summary(List<String> taken, List<String> ignored) {
         String options =
-                taken.isEmpty() ? "no options" : TextLines.abridged(ShellWords.line(taken));
+                taken.isEmpty()
+                        ? "no options"
+                        : TextLines.abridged(ShellWords.line(SecretVariables.withoutValues(taken)));
         if (ignored.isEmpty()) {
             return options;
         }

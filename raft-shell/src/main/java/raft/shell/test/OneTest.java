@@ -122,7 +122,13 @@ final class OneTest {
                             origin(),
                             (folder, told) -> start(setup(simulation, folder, told), stop),
                             new TestRun.Control(
-                                    root, budget, progress, events, isStopped, searchGates, secrets));
+                                    root,
+                                    budget,
+                                    progress,
+                                    events,
+                                    isStopped,
+                                    searchGates,
+                                    secrets));
             if (hasScenario) {
                 OwnPrograms.ofUser().add(subject.choice().simulatedNodes());
                 keepScenario(results, simulation, isStopped.getAsBoolean());
