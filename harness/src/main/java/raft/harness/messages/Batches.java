@@ -11,6 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Splits a list of messages that travel together. Each keeps the fields of their envelope. */
 final class Batches {
@@ -30,13 +31,17 @@ final class Batches {
      */
     record Part(JsonNode body, List<Field> fields) {}
 
+    /** A client's result may have a flag too, but none of these. */
+    private static final Set<Name> POSITIONS =
+            EnumSet.of(Name.TERM, Name.PREV_LOG_INDEX, Name.MATCH_INDEX);
+
     private final Glossary glossary;
 
     Batches(Glossary glossary) {
         this.glossary = glossary;
     }
 
-    List<Part> split(JsonNode body) {
+    List<Part> split(String label, JsonNode body) {
         if (isBatch(body)) {
             return body.valueStream().map(one -> new Part(one, glossary.fields(one))).toList();
         }
@@ -50,7 +55,9 @@ final class Batches {
                 lists.add(field);
             }
         }
-        return lists.isEmpty() ? List.of(new Part(body, fields)) : split(body, fields, lists);
+        return lists.isEmpty() || isSnapshot(label, fields, lists)
+                ? List.of(new Part(body, fields))
+                : split(body, fields, lists);
     }
 
     private List<Part> split(JsonNode body, List<Field> fields, List<Field> lists) {
@@ -73,6 +80,20 @@ final class Batches {
             }
         }
         return parts;
+    }
+
+    /** The state in a snapshot may hold anything, such as the saved answers to clients. */
+    private boolean isSnapshot(String label, List<Field> fields, List<Field> lists) {
+        Stream<String> types =
+                fields.stream()
+                        .filter(field -> isType(field) && !isInside(field, lists))
+                        .map(field -> field.value().asString(""));
+        return lists.stream().anyMatch(list -> glossary.meaning(list).isSnapshot())
+                || Stream.concat(Stream.of(label), types)
+                        .anyMatch(
+                                type ->
+                                        glossary.words(type).topic() == Kind.SNAPSHOT
+                                                || glossary.names.kind(type) == Kind.SNAPSHOT);
     }
 
     private List<Field> inherited(List<Field> envelope, List<Field> own) {
@@ -105,7 +126,8 @@ final class Batches {
         boolean allHaveTypes = true;
         for (JsonNode one : list) {
             List<Field> fields = glossary.fields(one);
-            if (has(fields, OF_MESSAGES) || fields.stream().anyMatch(this::namesTopic)) {
+            if ((has(fields, OF_MESSAGES) && has(fields, POSITIONS))
+                    || fields.stream().anyMatch(this::namesTopic)) {
                 messageCount++;
             } else {
                 allHaveTypes &= fields.stream().anyMatch(this::isType);

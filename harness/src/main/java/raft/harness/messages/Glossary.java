@@ -187,9 +187,8 @@ final class Glossary {
      */
     boolean shows(Name name, JsonNode value) {
         Names.Source source = names.source(name);
-        return source != null && source.value() != null
-                ? source.value().equals(value.asString(""))
-                : fits(name, value);
+        String wanted = source == null ? null : source.value();
+        return wanted == null ? fits(name, value) : wanted.equals(value.asString(""));
     }
 
     /** Returns whether a flag says yes, or null if the value is no flag. */
@@ -199,7 +198,10 @@ final class Glossary {
             return source.value().equals(value.asString("")) != source.isNegated();
         }
         Boolean truth = Scalars.truth(value);
-        return truth == null ? null : truth != (source != null && source.isNegated());
+        if (truth == null || source == null) {
+            return truth;
+        }
+        return truth != source.isNegated();
     }
 
     /** Returns what the user wants added to a number. */

@@ -180,20 +180,34 @@ final class Hypotheses {
             return;
         }
         boolean isRefutable = check.reading.isOn(Aspect.COMMITS);
-        check.ackNumbers
-                .fitting()
-                .forEach((reading, fitsWell) -> add(reading, fitsWell && isRefutable));
+        Map<Assumption, Boolean> readings = check.ackNumbers.fitting();
         Rpc append = success.paired;
         success.numbers.forEach(
                 (path, value) -> {
                     if (append != null && value <= append.end() && (value > 0 || isRefutable)) {
-                        add(AckNumbers.index(path, 0));
-                        add(AckNumbers.index(path, -1));
+                        readings.putIfAbsent(AckNumbers.index(path, 0), false);
+                        readings.putIfAbsent(AckNumbers.index(path, -1), false);
                     }
                 });
         if (success.match == Rpc.NONE && !names.assumes(Names.WHOLE_APPENDS)) {
-            add(new Assumption.AppendLimit(check.reactions.longestStep()));
+            readings.put(new Assumption.AppendLimit(check.reactions.longestStep()), false);
         }
+        readings.keySet().removeIf(reading -> coversAll(reading, success));
+        readings.forEach((reading, fitsWell) -> add(reading, fitsWell && isRefutable));
+    }
+
+    /** Returns whether a success surely covers its whole append in this reading too. */
+    private static boolean coversAll(Assumption reading, Rpc success) {
+        Rpc append = success.paired;
+        if (append == null || !success.companions.isEmpty()) {
+            return false;
+        }
+        return switch (reading) {
+            case FieldChoice field ->
+                    success.numbers.getOrDefault(field.path(), 0L) + field.shift() >= append.end();
+            case Assumption.AppendLimit limit -> limit.count() >= append.entryTerms.length;
+            default -> false;
+        };
     }
 
     // ---- What seems not to have happened ----

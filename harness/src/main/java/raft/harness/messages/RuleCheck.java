@@ -105,7 +105,7 @@ final class RuleCheck {
 
     /** Reads a message on its way, and sets its {@link Said#rpcs}. */
     void sent(Said said) {
-        List<Batches.Part> parts = batches.split(said.body);
+        List<Batches.Part> parts = batches.split(said.label, said.body);
         List<Rpc> asked = said.request == null ? List.of() : said.request.rpcs;
         at(said.from).acknowledged.mayCompact(said.compactable);
         said.rpcs = new ArrayList<>(parts.size());

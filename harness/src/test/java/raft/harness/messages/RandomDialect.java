@@ -79,7 +79,7 @@ final class RandomDialect {
                 IntStream.range(0, recording.size)
                         .mapToObj(i -> new ObservedNode("n" + (i + 1), i, new RaftRules()))
                         .toList();
-        Map<Packet, List<Said>> underWay = new IdentityHashMap<>();
+        IdentityHashMap<Packet, List<Said>> underWay = new IdentityHashMap<>();
         Map<Integer, Said> byId = new HashMap<>();
         for (RecordedRaft.Event event : recording.events) {
             switch (event) {

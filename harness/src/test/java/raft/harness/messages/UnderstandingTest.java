@@ -31,6 +31,7 @@ class UnderstandingTest {
                 "APPEND | {'term':2,'prefix_len':4,'prefix_term':1,'suffix':[]}",
                 "APPEND_ANSWER | {'current_term':2,'is_success':false}",
                 "SNAPSHOT | {'type':'InstallSnapshot','term':2,'lastLogIndex':4,'lastLogTerm':1}",
+                "SNAPSHOT | {'type':'snapshot','term':2,'sessions':[{'ok':true,'term':1}]}",
                 "OTHER | {'type':'forward','term':2,'command':{'prevLogIndex':4}}",
                 "OTHER | {'type':7,'term':2,'lastLogIndex':0,'prevLogIndex':0,'success':false}",
             })
