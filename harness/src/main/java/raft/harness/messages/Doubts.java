@@ -46,7 +46,7 @@ final class Doubts {
                             size
                                     + " nodes may be allowed to commit, since each leader had more"
                                     + " votes than a majority",
-                            "",
+                            "assume = " + Names.OTHER_QUORUMS,
                             "assume = " + Names.MAJORITIES);
             case Assumption.MembershipEntry(Set<String> words) -> {
                 String word = check.entries.ownWords(words).getFirst();

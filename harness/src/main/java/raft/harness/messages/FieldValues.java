@@ -148,7 +148,10 @@ final class FieldValues {
     /** Notes in the message all that the reader has not taken. */
     void leaveRest(Addresses addresses) {
         rpc.marks.put(Trait.TYPE, rpc.type.isEmpty() ? rpc.label : rpc.type);
-        rpc.marks.put(Trait.FIELDS, String.join(", ", rpc.spellings.values()));
+        // A program may use an append that names no entry for another purpose.
+        boolean namesNoEntry = rpc.prevIndex != Rpc.NONE && rpc.prevIndex <= 0 && !rpc.hasEntries();
+        String place = namesNoEntry ? "; no entries after " + rpc.prevIndex : "";
+        rpc.marks.put(Trait.FIELDS, String.join(", ", rpc.spellings.values()) + place);
         for (Field field : fields) {
             Meaning meaning = glossary.meaning(field);
             JsonNode value = field.value();

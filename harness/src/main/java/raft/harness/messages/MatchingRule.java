@@ -30,7 +30,7 @@ final class MatchingRule {
     void arrived(Rpc append) {
         for (int i = 0; append.hasEntries() && i < append.entryTerms.length; i++) {
             long index = append.prevIndex + 1 + i;
-            if (append.entryTerms[i] == Rpc.NONE) {
+            if (append.entryTerms[i] <= 0) {
                 mayHaveUpTo(index);
             } else if (!has(index, append.entryTerms[i])) {
                 var ranges = received.computeIfAbsent(append.entryTerms[i], _ -> new TreeMap<>());

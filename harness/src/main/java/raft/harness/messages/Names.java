@@ -31,12 +31,13 @@ public final class Names {
 
     // What the user may promise with "assume".
     static final String MAJORITIES = "majorities";
+    static final String OTHER_QUORUMS = "other-quorums";
     static final String WHOLE_APPENDS = "whole-appends";
     static final String EXACT_HEARTBEATS = "exact-heartbeats";
     static final String PLAIN_MESSAGES = "plain-messages";
 
     private static final List<String> PROMISES =
-            List.of(MAJORITIES, WHOLE_APPENDS, EXACT_HEARTBEATS, PLAIN_MESSAGES);
+            List.of(MAJORITIES, OTHER_QUORUMS, WHOLE_APPENDS, EXACT_HEARTBEATS, PLAIN_MESSAGES);
     private static final int BYTES_MAX = 1 << 20;
     private static final Pattern SOURCE =
             Pattern.compile(

@@ -83,6 +83,9 @@ final class RuleCheck {
         entryTerms = new EntryTerms(dialect, reading);
         elections = new ElectionRules(reading, reigns, memories, dialect);
         commits = new CommitRules(reading, reigns, calibration, dialect);
+        if (names.assumes(Names.OTHER_QUORUMS)) {
+            reading.stop(Aspect.MEMBERS, Names.FILE + " says that quorums are not majorities");
+        }
     }
 
     private Receiver at(ObservedNode node) {

@@ -84,7 +84,29 @@ class RetrialTest {
     }
 
     @Test
+    void anAppendThatNamesNoEntryMayComeFromACandidate() {
+        assertDoubtful(
+                Rules.ELECTION,
+                ALL_VOTE,
+                "assume = plain-messages",
+                scene -> {
+                    scene.ask(2, 3, 2, 3, 1);
+                    scene.append(2, 3, 2, -1, -1, 0, -1);
+                });
+    }
+
+    @Test
+    void anEntryWithTheTermZeroMayHaveAnyTerm() {
+        Scene scene = play("", _ -> {});
+        scene.say(1, 2, "{'term':1,'prevLogIndex':3,'entries':[{'term':0}]}");
+        scene.accept(scene.append(1, 2, 1, 4, 1, 1, 3));
+
+        assertClean(scene);
+    }
+
+    @Test
     void largeElectionsMayAllowSmallCommits() {
+        assertClean(play("assume = other-quorums", scene -> commitWith(scene, 2, 4)));
         assertDoubtful(
                 Rules.COMMITTED_ON_MAJORITY,
                 "learners = none\n",
