@@ -73,7 +73,11 @@ final class Kinds {
         boolean asksVote = values.has(Name.LAST_LOG_INDEX) || values.has(Name.LAST_LOG_TERM);
         boolean appends = values.has(Name.PREV_LOG_INDEX) || values.has(Name.ENTRIES);
         boolean votes = values.shows(Name.VOTE_GRANTED);
-        boolean succeeds = values.shows(Name.SUCCESS);
+        // A flag deep inside a snapshot belongs to the state.
+        boolean succeeds =
+                values.shows(Name.SUCCESS)
+                        && (words.topic() != Kind.SNAPSHOT
+                                || !isDeep(values.candidates(Name.SUCCESS).getFirst()));
         // With one structure for all messages, every message has every field.
         boolean hasAll = asksVote && appends;
         boolean answers = rpc.isAnswer || words.isAnswer() || ((votes || succeeds) && !hasAll);
@@ -128,5 +132,10 @@ final class Kinds {
                         && !Fields.plain(type).matches(".*heartbeat(req(uest)?|args|msg|message)?")
                 ? Kind.OTHER
                 : topic;
+    }
+
+    private static boolean isDeep(Field field) {
+        Field parent = field.parent();
+        return parent != null && parent.parent() != null;
     }
 }

@@ -1,18 +1,12 @@
 package raft.harness.messages;
 
-import tools.jackson.databind.JsonNode;
+import raft.harness.files.JsonQuote;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Quotes messages in the program's own words, with every field but without long data. */
-public final class Quotes {
-    private static final int TEXT_MAX = 32;
-    private static final int QUOTE_MAX = 2_000;
-    private static final int ELEMENT_MAX = 160;
-    private static final int DEPTH_MAX = 6;
-
+final class Quotes {
     private Quotes() {}
 
     /** Returns a line for each message, in the order in which the lab saw them. */
@@ -25,41 +19,6 @@ public final class Quotes {
     }
 
     static String of(Rpc rpc) {
-        return of(rpc.label, rpc.body);
-    }
-
-    public static String of(String label, JsonNode body) {
-        String text = (label.isEmpty() ? "" : label + " ") + brief(body, 0);
-        return cut(text.replaceAll("\\p{Cntrl}", "?"), QUOTE_MAX);
-    }
-
-    private static String brief(JsonNode value, int depth) {
-        if (value.isContainer() && depth == DEPTH_MAX) {
-            return "…";
-        }
-        if (value.isObject()) {
-            return value.properties().stream()
-                    .map(field -> field.getKey() + ": " + brief(field.getValue(), depth + 1))
-                    .collect(Collectors.joining(", ", "{", "}"));
-        }
-        if (value.isArray()
-                && value.size() > 1
-                && value.valueStream().allMatch(JsonNode::isContainer)) {
-            return "[%d more, %s]"
-                    .formatted(
-                            value.size() - 1,
-                            cut(brief(value.get(value.size() - 1), depth + 1), ELEMENT_MAX));
-        }
-        if (value.isArray()) {
-            return value.valueStream()
-                    .limit(TEXT_MAX)
-                    .map(each -> brief(each, depth + 1))
-                    .collect(Collectors.joining(", ", "[", "]"));
-        }
-        return value.isString() ? '"' + cut(value.asString(), TEXT_MAX) + '"' : value.toString();
-    }
-
-    private static String cut(String text, int lengthMax) {
-        return text.length() <= lengthMax ? text : text.substring(0, lengthMax) + "…";
+        return JsonQuote.of(rpc.label, rpc.body);
     }
 }

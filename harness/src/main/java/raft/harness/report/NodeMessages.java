@@ -3,8 +3,8 @@ package raft.harness.report;
 import raft.checker.history.HistoryIndex;
 import raft.harness.cluster.Gist;
 import raft.harness.files.FileFormat;
+import raft.harness.files.JsonQuote;
 import raft.harness.files.NewerFormatException;
-import raft.harness.messages.Quotes;
 import raft.harness.why.Sent;
 
 import tools.jackson.core.JacksonException;
@@ -147,7 +147,7 @@ final class NodeMessages {
             if (!field.getKey().equals("type")) {
                 words.append(words.isEmpty() ? "" : ", ").append(field.getKey()).append(": ");
                 words.append(
-                        isBatch ? field.getValue().toString() : Quotes.of("", field.getValue()));
+                        isBatch ? field.getValue().toString() : JsonQuote.of("", field.getValue()));
             }
         }
         return shortened(words.toString(), CONTENT_LENGTH_MAX);

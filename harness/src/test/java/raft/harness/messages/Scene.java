@@ -17,9 +17,11 @@ import java.util.stream.IntStream;
 final class Scene {
     /** A scene is too short for the program to refute other readings. */
     private static final String SETTLED =
-            "learners = none\n"
-                    + "assume = majorities, whole-appends, plain-messages\n"
-                    + "ignore = msg_id, in_reply_to";
+            """
+            learners = none
+            assume = majorities, whole-appends, plain-messages
+            ignore = msg_id, in_reply_to
+            """;
 
     final RaftMessages messages;
     private final List<ObservedNode> nodes =
