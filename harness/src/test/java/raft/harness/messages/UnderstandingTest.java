@@ -99,10 +99,13 @@ class UnderstandingTest {
     void linesThatMatchNoMessageAreNamed() {
         Scene named =
                 new Scene(
-                        "term = epoch\n"
-                                + "appendAnswer = has lacks\n\n"
-                                + "success = type is had\n"
-                                + "ignore = x",
+                        """
+                        term = epoch
+                        appendAnswer = has lacks
+
+                        success = type is had
+                        ignore = x
+                        """,
                         false);
         named.say(2, 1, "{'type':'has','epoch':1}");
 
