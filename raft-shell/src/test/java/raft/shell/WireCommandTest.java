@@ -102,7 +102,8 @@ final class WireCommandTest {
         JsonNode results = test("--nodes 3 --rate 30 --faults none --time-limit 2s");
 
         assertThat(results.get("brokenRules")).isEmpty();
-        assertThat(results.at("/messages/checked")).hasSize(5);
+        assertThat(results.at("/messages/unchecked")).isEmpty();
+        assertThat(results.at("/messages/checked").toString()).contains("votes", "logs", "commits");
     }
 
     @Test
