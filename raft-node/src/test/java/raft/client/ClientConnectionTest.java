@@ -16,6 +16,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -66,13 +67,15 @@ class ClientConnectionTest {
 
     @Test
     void refusedConnectionMeansNotSent() throws Exception {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
+        // The port is bound but never listens, so no other test can take it.
+        try (Socket socket = new Socket()) {
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            int port = socket.getLocalPort();
+            CallException thrown = failure(() -> connect(port, LONG_MILLIS));
+            assertThat(thrown.fate()).isEqualTo(CallException.Fate.NOT_SENT);
+            assertThat(thrown)
+                    .hasMessage("cannot talk to 127.0.0.1:" + port + ": Connection refused");
         }
-        CallException thrown = failure(() -> connect(port, LONG_MILLIS));
-        assertThat(thrown.fate()).isEqualTo(CallException.Fate.NOT_SENT);
-        assertThat(thrown).hasMessage("cannot talk to 127.0.0.1:" + port + ": Connection refused");
     }
 
     @Test

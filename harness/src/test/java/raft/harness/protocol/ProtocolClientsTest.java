@@ -22,7 +22,9 @@ import raft.harness.protocol.ScriptedNode.Greeting;
 import raft.harness.protocol.ScriptedNode.Step;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -162,9 +164,7 @@ class ProtocolClientsTest {
     @Test
     void hintToANodeThatIsDownIsAFailureBecauseNothingWasSentThere() throws Exception {
         ScriptedNode follower = node(_ -> notLeader("n2"));
-        ScriptedNode down = node(_ -> DONE);
-        down.close();
-        ProtocolClients clients = clients(Map.of("n1", follower.address(), "n2", down.address()));
+        ProtocolClients clients = clients(Map.of("n1", follower.address(), "n2", down()));
         assertThat(run(clients, "write", Value.of(1)))
                 .isEqualTo("FAIL 1 not-connected: Connection refused");
     }
@@ -229,11 +229,19 @@ class ProtocolClientsTest {
 
     // ---- Requests that were never sent
 
+    /**
+     * Returns a port that is bound but never listens. A closed listener would not do: another test
+     * can take its port, and a process that is being started keeps it open for a moment.
+     */
+    private InetSocketAddress down() throws IOException {
+        Socket socket = open(new Socket());
+        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return (InetSocketAddress) socket.getLocalSocketAddress();
+    }
+
     @Test
     void refusedConnectionIsAFailure() throws Exception {
-        ScriptedNode down = node(_ -> DONE);
-        down.close();
-        assertThat(run(clients(down), "write", Value.of(1)))
+        assertThat(run(clients(Map.of("n1", down())), "write", Value.of(1)))
                 .isEqualTo("FAIL 1 not-connected: Connection refused");
     }
 
