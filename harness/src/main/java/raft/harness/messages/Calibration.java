@@ -39,6 +39,7 @@ final class Calibration {
 
     private boolean knowsHeartbeatsAreExact;
     private boolean hasPrevTerms;
+    private boolean beganLikeACount;
 
     /** How much lower a candidate's lastLogIndex may be than the index of its last entry. */
     private long lastIndexSlack = 1;
@@ -71,6 +72,7 @@ final class Calibration {
                         && append.prevTerm <= 0
                         && append.hasEntries()
                         && append.commit == append.prevIndex;
+        beganLikeACount |= append.prevIndex == -1 && append.commit == 0;
         commitField = append.spellings.getOrDefault(Name.LEADER_COMMIT, commitField);
         JsonNode first = append.entries.path(0);
         JsonNode own = first.has("index") ? first.get("index") : first.path("Index");
@@ -127,8 +129,9 @@ final class Calibration {
      *
      * @param append begins at the end of all that the leader has sent
      * @param rightful the highest index that a leader had the right to commit
+     * @param held the highest index that a majority has acknowledged to this leader
      */
-    void sawCommit(Rpc append, long rightful) {
+    void sawCommit(Rpc append, long rightful, long held) {
         hasIdleAppends |= !append.hasEntries();
         long shift = append.commit - append.prevIndex;
         wasAhead |= shift == 1;
@@ -139,7 +142,7 @@ final class Calibration {
             reading.correct(Assumption.Habit.COMMIT_IS_COUNT);
         }
         boolean isIdle = Math.abs(shift) <= 1 && rightful >= append.prevIndex;
-        if (isIdle && shift == 0 && !append.hasEntries()) {
+        if (held >= append.prevIndex && shift == 0 && !append.hasEntries()) {
             // A count would be one higher by the second heartbeat.
             Rpc before = idle.put(append.to, append);
             knowsCommitIsIndex |=
@@ -162,7 +165,7 @@ final class Calibration {
     }
 
     boolean knowsCommitIsIndex() {
-        return knowsCommitIsIndex;
+        return knowsCommitIsIndex && !beganLikeACount;
     }
 
     String commitField() {

@@ -205,6 +205,8 @@ final class Retrial {
     private static boolean isPlausible(Assumption assumption, Reading reading, Reading before) {
         return switch (assumption) {
             case Assumption.Opaque _ -> true;
+            // A leader that was never idle confirms its commits only if they are misread.
+            case Assumption.Habit.COMMIT_IS_COUNT -> true;
             case Assumption.FieldChoice _ ->
                     reading.trustsAllOf(before)
                             && 4 * reading.casesOf(Rules.ONE_VOTE)

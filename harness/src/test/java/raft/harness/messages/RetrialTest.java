@@ -277,4 +277,21 @@ class RetrialTest {
         assertThat(doubtful.warnings()).contains("ignore = mode");
         assertThat(sure.broken()).hasSize(1);
     }
+
+    @Test
+    void heartbeatsWithoutAMajorityDoNotShowWhatTheCommitIndexMeans() {
+        Scene scene = new Scene(ALL_VOTE + "assume = plain-messages", true);
+        scene.elect(1, 1, -1, 0, 2, 3, 4, 5);
+        for (int last = -1; last < 8; last++) {
+            // The leader counts its committed entries, and n3 is one entry behind.
+            scene.accept(scene.append(1, 2, 1, last, last < 0 ? 0 : 1, 1, Math.max(0, last)));
+            if (last >= 0) {
+                scene.accept(scene.append(1, 3, 1, last - 1, Math.min(last, 1), 1, last));
+            }
+            for (int beat = 0; beat < 2; beat++) {
+                scene.accept(scene.append(1, 2, 1, last + 1, 1, 0, last + 1));
+            }
+        }
+        assertThat(scene.broken()).isEmpty();
+    }
 }
