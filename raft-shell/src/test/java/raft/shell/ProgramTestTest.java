@@ -1,6 +1,7 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -234,6 +235,21 @@ final class ProgramTestTest {
                 .contains(
                         "VIOLATION: liveness: The cluster is stuck. In 30 s without faults, it"
                                 + " served 0 of");
+    }
+
+    @Test
+    void aMajorityOfTheNodesNeedNotTakeWritesIfSomeMayHaveLostTheirVote() {
+        Path program = Path.of("../../shared/findings/accused/members-in-command/node.py");
+        assumeTrue(Files.exists(program), "no shared data at " + program);
+        int status =
+                test(
+                        "--bin",
+                        "python3 " + program,
+                        "--seed=1",
+                        "--faults=storm",
+                        "--time-limit=20s",
+                        "--rate=30");
+        assertThat(status).as(out + "\n" + err).isIn(0, 2);
     }
 
     @Test

@@ -227,6 +227,7 @@ final class ActiveFaults {
         boolean isAlone = inForce.size() == 1 && installing.isEmpty() && healing.isEmpty();
         if (isAlone
                 && !run.cluster.mayRightlyStall()
+                && !run.cluster.mayHaveOtherVoters()
                 && run.state.hasWrittenInVain()
                 && run.record.hadDataAt(run.now())
                 && 2 * run.state.away().size() < run.cluster.nodes().size()) {

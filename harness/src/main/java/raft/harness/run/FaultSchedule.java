@@ -87,7 +87,6 @@ final class FaultSchedule {
     private void noticeStandstill() {
         if (run.state.isRecovering()
                 && run.now() - run.state.recoveringSinceNanos() >= run.options.finalPhaseNanos()
-                && !run.cluster.mayHaveOtherVoters()
                 && run.state.hasWrittenInVain()
                 && active.unhealed().findAny().isEmpty()
                 && run.record.hadDataAt(run.now())) {
