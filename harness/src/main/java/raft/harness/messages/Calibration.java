@@ -34,12 +34,8 @@ final class Calibration {
     private boolean knowsCommitIsIndex;
     private String commitField = "";
 
-    /** The newest idle append to each follower. */
-    private final Map<ObservedNode, Rpc> idle = new HashMap<>();
-
     private boolean knowsHeartbeatsAreExact;
     private boolean hasPrevTerms;
-    private boolean beganLikeACount;
 
     /** How much lower a candidate's lastLogIndex may be than the index of its last entry. */
     private long lastIndexSlack = 1;
@@ -66,13 +62,13 @@ final class Calibration {
         // A made-up previous term would be 0 or the leader's own.
         knowsHeartbeatsAreExact |=
                 !append.hasEntries() && append.prevTerm > 0 && append.prevTerm < append.term;
-        // With an empty log, a count would be one higher than the previous index.
+        // With an empty log, a count would be one higher than the previous index. Later appends
+        // prove nothing, because a leader may commit late.
         knowsCommitIsIndex |=
                 append.prevTerm != Rpc.NONE
                         && append.prevTerm <= 0
                         && append.hasEntries()
                         && append.commit == append.prevIndex;
-        beganLikeACount |= append.prevIndex == -1 && append.commit == 0;
         commitField = append.spellings.getOrDefault(Name.LEADER_COMMIT, commitField);
         JsonNode first = append.entries.path(0);
         JsonNode own = first.has("index") ? first.get("index") : first.path("Index");
@@ -129,9 +125,8 @@ final class Calibration {
      *
      * @param append begins at the end of all that the leader has sent
      * @param rightful the highest index that a leader had the right to commit
-     * @param held the highest index that a majority has acknowledged to this leader
      */
-    void sawCommit(Rpc append, long rightful, long held) {
+    void sawCommit(Rpc append, long rightful) {
         hasIdleAppends |= !append.hasEntries();
         long shift = append.commit - append.prevIndex;
         wasAhead |= shift == 1;
@@ -142,15 +137,6 @@ final class Calibration {
             reading.correct(Assumption.Habit.COMMIT_IS_COUNT);
         }
         boolean isIdle = Math.abs(shift) <= 1 && rightful >= append.prevIndex;
-        if (held >= append.prevIndex && shift == 0 && !append.hasEntries()) {
-            // A count would be one higher by the second heartbeat.
-            Rpc before = idle.put(append.to, append);
-            knowsCommitIsIndex |=
-                    before != null
-                            && before.isAnswered
-                            && before.prevIndex == append.prevIndex
-                            && append.prevTerm == append.term;
-        }
         if (isIdle
                 && reading.isOn(Aspect.LOGS)
                 && shift >= 0
@@ -165,7 +151,7 @@ final class Calibration {
     }
 
     boolean knowsCommitIsIndex() {
-        return knowsCommitIsIndex && !beganLikeACount;
+        return knowsCommitIsIndex;
     }
 
     String commitField() {

@@ -116,7 +116,7 @@ final class CommitRules {
             return;
         }
         if (continuesLog) {
-            calibration.sawCommit(append, rightful, heldBy(reign, reigns.majority()));
+            calibration.sawCommit(append, rightful);
         }
         if (before != null && append.commit <= before.commit) {
             return;

@@ -3,6 +3,8 @@ package raft.harness.messages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Rule;
@@ -278,19 +280,20 @@ class RetrialTest {
         assertThat(sure.broken()).hasSize(1);
     }
 
-    @Test
-    void heartbeatsWithoutAMajorityDoNotShowWhatTheCommitIndexMeans() {
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0})
+    void aLateCommitDoesNotShowWhatTheCommitIndexMeans(int empty) {
         Scene scene = new Scene(ALL_VOTE + "assume = plain-messages", true);
-        scene.elect(1, 1, -1, 0, 2, 3, 4, 5);
-        for (int last = -1; last < 8; last++) {
-            // The leader counts its committed entries, and n3 is one entry behind.
-            scene.accept(scene.append(1, 2, 1, last, last < 0 ? 0 : 1, 1, Math.max(0, last)));
-            if (last >= 0) {
-                scene.accept(scene.append(1, 3, 1, last - 1, Math.min(last, 1), 1, last));
-            }
+        scene.elect(1, 1, empty, 0, 2, 3, 4, 5);
+        scene.accept(scene.append(1, 2, 1, empty, 0, 1, empty + 1));
+        for (int last = empty + 1; last < 8; last++) {
+            // The leader sends a count of entries, and commits only after two heartbeats.
+            scene.accept(scene.append(1, 3, 1, last - 1, last - 1 == empty ? 0 : 1, 1, last));
             for (int beat = 0; beat < 2; beat++) {
-                scene.accept(scene.append(1, 2, 1, last + 1, 1, 0, last + 1));
+                scene.accept(scene.append(1, 2, 1, last, 1, 0, last));
             }
+            scene.accept(scene.append(1, 2, 1, last, 1, 1, last));
+            scene.accept(scene.append(1, 2, 1, last + 1, 1, 0, last + 1));
         }
         assertThat(scene.broken()).isEmpty();
     }
