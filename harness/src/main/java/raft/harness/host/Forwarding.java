@@ -36,10 +36,13 @@ public final class Forwarding implements AutoCloseable {
 
     private static final long COMMAND_MILLIS = 10_000;
     private static final long EAGER_MILLIS = 20;
-    private static final long CALM_MILLIS = 250;
+    private static final long CALM_MILLIS = 500;
 
-    /** The ports count as settled after this many looks without a change. */
-    private static final int EAGER_LOOKS = 100;
+    /**
+     * The kernel walks a large table for each look, so each look without a change lengthens the
+     * pause.
+     */
+    private static final long BACKOFF_MILLIS = 4;
 
     private final Hosts hosts;
     private final Mode mode;
@@ -80,7 +83,9 @@ public final class Forwarding implements AutoCloseable {
 
     private void watch() {
         boolean due = true;
-        for (int quiet = 0; !closed; quiet++) {
+        long pauseMillis = EAGER_MILLIS;
+        while (!closed) {
+            pauseMillis = Math.min(CALM_MILLIS, pauseMillis + BACKOFF_MILLIS);
             try {
                 for (NodeHost host : hosts.all()) {
                     due |= Objects.requireNonNull(known.get(host.node())).addAll(host.openPorts());
@@ -88,18 +93,15 @@ public final class Forwarding implements AutoCloseable {
                 if (due) {
                     apply();
                     due = false;
-                    quiet = 0;
+                    pauseMillis = EAGER_MILLIS;
                     problem = "";
                 }
             } catch (IOException e) {
                 problem = "the nodes' ports could not be forwarded: " + e.getMessage();
-                quiet = EAGER_LOOKS;
+                pauseMillis = CALM_MILLIS;
             }
             try {
-                Thread.sleep(
-                        quiet < EAGER_LOOKS || forwarded.containsValue(Set.of())
-                                ? EAGER_MILLIS
-                                : CALM_MILLIS);
+                Thread.sleep(forwarded.containsValue(Set.of()) ? EAGER_MILLIS : pauseMillis);
             } catch (InterruptedException e) {
                 return;
             }
