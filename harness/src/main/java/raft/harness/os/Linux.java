@@ -21,6 +21,8 @@ final class Linux implements OperatingSystem {
     /** Position of the start time among the fields that {@link #stat} returns. */
     private static final int START_TIME = 19;
 
+    private static final int MINOR_FAULTS = 7;
+
     @Override
     public boolean isLinux() {
         return true;
@@ -44,8 +46,17 @@ final class Linux implements OperatingSystem {
     /** Returns clock ticks since the boot. Unlike a date, they stay if the clock is set. */
     @Override
     public long startTime(long pid) {
+        return statNumber(pid, START_TIME);
+    }
+
+    @Override
+    public long pageFaults(long pid) {
+        return statNumber(pid, MINOR_FAULTS);
+    }
+
+    private static long statNumber(long pid, int position) {
         String[] fields = stat(pid);
-        return fields.length > START_TIME ? Long.parseLong(fields[START_TIME]) : 0;
+        return fields.length > position ? Long.parseLong(fields[position]) : 0;
     }
 
     /** Returns the fields that follow the program's name, which may contain anything. */

@@ -35,6 +35,11 @@ public interface OperatingSystem {
      */
     long startTime(long pid);
 
+    /** Returns how often a process has touched a new page of memory, or 0 if that is unknown. */
+    default long pageFaults(long pid) {
+        return 0;
+    }
+
     /** Returns a command that runs a program in a session and process group of its own. */
     List<String> inOwnSession(List<String> program);
 
