@@ -53,10 +53,7 @@ public final class Kits {
      */
     public static Program around(Program client, Path python) {
         String pythonPath = System.getenv().getOrDefault("PYTHONPATH", "");
-        String jars =
-                Stream.of(RaftLab.class, JsonParser.class)
-                        .map(type -> File.pathSeparator + location(type))
-                        .collect(Collectors.joining());
+        String jars = jars();
         // Python's cache files must land neither in the lab nor in the user's project.
         return new Program(withClassPath(client.command(), jars), client.launcher())
                 .inside(
@@ -66,9 +63,18 @@ public final class Kits {
                                         + (pythonPath.isEmpty() ? "" : pythonPath + ":")
                                         + python,
                                 "PYTHONDONTWRITEBYTECODE=1",
-                                "CLASSPATH="
-                                        + System.getenv().getOrDefault("CLASSPATH", ".")
-                                        + jars));
+                                "CLASSPATH=" + classPath()));
+    }
+
+    /** Returns the class path of a client whose command names none. */
+    static String classPath() {
+        return System.getenv().getOrDefault("CLASSPATH", ".") + jars();
+    }
+
+    private static String jars() {
+        return Stream.of(RaftLab.class, JsonParser.class)
+                .map(type -> File.pathSeparator + location(type))
+                .collect(Collectors.joining());
     }
 
     /** Java ignores the variable CLASSPATH if its command has a class path. */

@@ -17,9 +17,14 @@ import java.util.stream.Stream;
  *
  * @param command full path of the program, then its arguments
  * @param launcher the words of a command that runs the program, for example in another network
+ * @param compiled a command with the same effect that starts faster; empty if there is none
  */
-public record Program(List<String> command, List<String> launcher) {
+public record Program(List<String> command, List<String> launcher, List<String> compiled) {
     static final String CLASS_PATH_OPTION = "-cp|-classpath|--class-path";
+
+    public Program(List<String> command, List<String> launcher) {
+        this(command, launcher, List.of());
+    }
 
     public Program(List<String> command) {
         this(command, List.of());
@@ -27,7 +32,8 @@ public record Program(List<String> command, List<String> launcher) {
 
     /** Returns this program, run by one more command. */
     public Program inside(List<String> outer) {
-        return new Program(command, Stream.concat(outer.stream(), launcher.stream()).toList());
+        return new Program(
+                command, Stream.concat(outer.stream(), launcher.stream()).toList(), compiled);
     }
 
     /** Returns the folders of the files that the command names, from the last to the first. */
@@ -42,7 +48,8 @@ public record Program(List<String> command, List<String> launcher) {
 
     /** Returns the whole command that starts the program. */
     List<String> launched() {
-        return Stream.concat(launcher.stream(), command.stream()).toList();
+        return Stream.concat(launcher.stream(), (compiled.isEmpty() ? command : compiled).stream())
+                .toList();
     }
 
     public Program {
