@@ -10,7 +10,8 @@ static struct skew skew;
 static uint8_t sequence;
 static int64_t current_jump;
 static bool has_given_up;
-static int speed = 1;
+/* 0 unless the lab sets the speed. */
+static int speed;
 static uint64_t wall_reads;
 static uint64_t monotonic_reads;
 
@@ -178,25 +179,49 @@ static bool is_any_out_of_reach(void) {
   return false;
 }
 
-/* Lets all clocks run fast since a true monotonic time. Nodes with the same origin agree on the time, also after a restart. */
-void clocks_hasten(int wanted_speed, int64_t origin) {
-  int64_t age = true_time(CLOCK_MONOTONIC) - origin;
-  for (enum scale scale = 0; scale < SCALE_COUNT; scale++) {
-    skew.bends[scale] = (struct bend){true_time(clock_of_scale[scale]) - age, 0};
+int64_t clocks_monotonic(void) {
+  int64_t now = true_time(CLOCK_MONOTONIC);
+  return now + skew_offset(&skew, SCALE_MONOTONIC, now);
+}
+
+/*
+ * Follows the lab's clock, which has had this speed since a bend of the monotonic time. So all nodes agree, also after a restart.
+ * The news comes a moment late, so the clocks are a little ahead after a slowdown. The next speedup waits until that lead is gone.
+ */
+void clocks_set_speed(int wanted_speed, struct bend since) {
+  int64_t now = true_time(CLOCK_MONOTONIC);
+  int64_t lag = since.offset + (now - since.time) * (wanted_speed - 1) - skew_offset(&skew, SCALE_MONOTONIC, now);
+  if (has_given_up || wanted_speed == speed || (wanted_speed > speed && lag < 0)) {
+    return;
   }
+  await_coarse_clocks();
+  begin_change();
+  for (enum scale scale = 0; scale < SCALE_COUNT; scale++) {
+    int64_t time = true_time(clock_of_scale[scale]);
+    skew.bends[scale] = (struct bend){time, skew_offset(&skew, scale, time) + (lag > 0 ? lag : 0)};
+  }
+  align_boottime();
   speed = wanted_speed;
+  skew.gain_before = skew.gain_after;
   skew.gain_after = (speed - 1) * GAIN_UNIT;
+  end_change();
+  retiming_interrupt_all();
+}
+
+/* Returns whether the speed of the clocks may change. */
+bool clocks_have_speed(void) {
+  return speed && !has_given_up;
 }
 
 /* Returns how many times faster than the true time the clocks run. */
 int clocks_speed(void) {
-  return has_given_up ? 1 : speed;
+  return clocks_have_speed() ? speed : 1;
 }
 
 /* Fast clocks take no faults. */
 void clocks_set(long jump_ms, int rate_percent) {
   int32_t gain = (rate_percent - 100) * GAIN_UNIT / 100;
-  if (has_given_up || speed > 1 || rate_percent <= 0 || (jump_ms * MILLISECOND == current_jump && gain == skew.gain_after)) {
+  if (has_given_up || speed || rate_percent <= 0 || (jump_ms * MILLISECOND == current_jump && gain == skew.gain_after)) {
     return;
   }
   if (is_any_out_of_reach()) {

@@ -3,6 +3,7 @@
  *
  *   wanted      by the lab: NUMBER JUMP_MS RATE_PERCENT SYNC_DELAY_MS ALL_SYNCS_FAIL FAILURE
  *               Each new FAILURE other than 0 makes one sync fail.
+ *   speed       by the lab: SPEED SINCE LEAD. At the true monotonic time SINCE, the clocks were LEAD ahead; both are nanoseconds.
  *   seen        the answer to a new NUMBER: NUMBER PROCESSES PROCESSES_WITH_THIS_CLOCK WALL_READS MONOTONIC_READS SLOWED FAILED
  *               Only readings of a wrong clock count. A failed sync renews the answer, because the program may end at once.
  *   synced      the files that the program has synced last, and when: INODE:SECOND...
@@ -102,4 +103,13 @@ void control_read(void) {
   last_number = request.number;
   last_failure = request.failure;
   control_answer();
+}
+
+void control_read_speed(void) {
+  char line[LINE_SIZE];
+  int speed;
+  struct bend since;
+  if (sscanf(read_line("speed", line), "%d %" SCNd64 " %" SCNd64, &speed, &since.time, &since.offset) == 3 && speed > 0) {
+    clocks_set_speed(speed, since);
+  }
 }

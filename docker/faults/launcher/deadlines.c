@@ -43,6 +43,9 @@ bool deadlines_convert(const struct thread *thread, uint64_t address, int clock,
 }
 
 static void convert_argument(struct thread *thread, int argument, int clock) {
+  if (clocks_have_speed()) {
+    retiming_follow(thread);
+  }
   struct timespec deadline;
   if (deadlines_apply_to(thread) && deadlines_convert(thread, machine_argument(thread, argument), clock, &deadline)) {
     edits_point_argument(thread, argument, &deadline, sizeof deadline);

@@ -22,49 +22,62 @@ struct length {
 };
 
 static bool applies_to(const struct thread *thread) {
-  return thread->process->stub_data && clocks_speed() > 1;
+  return thread->process->stub_data && clocks_have_speed();
 }
 
 static struct length length_from(int64_t nanoseconds, int64_t unit) {
   return (struct length){nanoseconds / SECOND, nanoseconds % SECOND / unit};
 }
 
-/* Returns whether the length has changed. The kernel must see an invalid one, to refuse it. */
-static bool shorten(struct length *length, int64_t unit) {
-  if (length->seconds < 0 || length->seconds > SECONDS_MAX || length->parts < 0 || length->parts >= SECOND / unit) {
-    return false;
+/* Returns 0 if the length must stay as it is. The kernel must see an invalid one, to refuse it. */
+static int64_t nanoseconds_in(struct length length, int64_t unit) {
+  if (length.seconds < 0 || length.seconds > SECONDS_MAX || length.parts < 0 || length.parts >= SECOND / unit) {
+    return 0;
   }
-  int64_t given = length->seconds * SECOND + length->parts * unit;
-  if (given <= LENGTH_MIN) {
-    return false;
-  }
-  /* Round up, so that no wait ends early. */
-  int64_t shorter = given / clocks_speed() + unit;
-  *length = length_from(shorter < LENGTH_MIN ? LENGTH_MIN : shorter, unit);
-  return true;
+  int64_t given = length.seconds * SECOND + length.parts * unit;
+  return given > LENGTH_MIN ? given : 0;
+}
+
+/* Rounds up, so that no wait ends early. */
+static struct length true_length(int64_t nanoseconds, int64_t unit) {
+  int64_t shorter = nanoseconds / clocks_speed() + unit;
+  return length_from(shorter < LENGTH_MIN ? LENGTH_MIN : shorter, unit);
+}
+
+static struct length shortened(struct length length, int64_t unit) {
+  int64_t given = nanoseconds_in(length, unit);
+  return given && clocks_speed() > 1 ? true_length(given, unit) : length;
 }
 
 void haste_shorten(struct timespec *interval) {
-  struct length length = {interval->tv_sec, interval->tv_nsec};
-  if (clocks_speed() > 1 && shorten(&length, 1)) {
-    *interval = (struct timespec){length.seconds, length.parts};
-  }
+  struct length length = shortened((struct length){interval->tv_sec, interval->tv_nsec}, 1);
+  *interval = (struct timespec){length.seconds, length.parts};
 }
 
-/* Points an argument at shorter copies of its lengths. Returns whether it did. */
-static bool shorten_argument(struct thread *thread, int argument, int count, int64_t unit) {
+/* Points the argument of a timer or an option at shorter copies of its lengths. They do not follow a later change of speed. */
+static void shorten_setting(struct thread *thread, int argument, int count, int64_t unit) {
   struct length lengths[2];
   size_t size = count * sizeof *lengths;
   if (!applies_to(thread) || !memory_read(thread->process, machine_argument(thread, argument), lengths, size)) {
+    return;
+  }
+  for (int index = 0; index < count; index++) {
+    lengths[index] = shortened(lengths[index], unit);
+  }
+  edits_point_argument(thread, argument, lengths, size);
+}
+
+/* Points the argument of a wait at a shorter copy of its timeout. Returns whether it did. */
+static bool shorten_wait(struct thread *thread, int argument, int64_t unit) {
+  struct length length;
+  bool is_read = applies_to(thread) && memory_read(thread->process, machine_argument(thread, argument), &length, sizeof length);
+  int64_t given = is_read ? nanoseconds_in(length, unit) : 0;
+  if (!given) {
+    retiming_skip(thread);
     return false;
   }
-  bool has_changed = false;
-  for (int index = 0; index < count; index++) {
-    has_changed |= shorten(&lengths[index], unit);
-  }
-  if (has_changed) {
-    edits_point_argument(thread, argument, lengths, size);
-  }
+  length = true_length(retiming_time_left(thread, given), unit);
+  edits_point_argument(thread, argument, &length, sizeof length);
   return thread->edits.has_argument;
 }
 
@@ -79,7 +92,8 @@ static void copy_time_left(const struct thread *thread, uint64_t from, uint64_t 
 static void shorten_milliseconds(struct thread *thread, int argument) {
   int given = machine_argument(thread, argument);
   if (applies_to(thread) && given > 1) {
-    edits_set_argument(thread, argument, (given - 1) / clocks_speed() + 1);
+    int64_t left = retiming_time_left(thread, given * MILLISECOND);
+    edits_set_argument(thread, argument, (left - 1) / clocks_speed() / MILLISECOND + 1);
   }
 }
 
@@ -92,23 +106,23 @@ void haste_epoll(struct thread *thread) {
 }
 
 void haste_third(struct thread *thread) {
-  shorten_argument(thread, 2, 1, 1);
+  shorten_wait(thread, 2, 1);
 }
 
 void haste_fourth(struct thread *thread) {
-  shorten_argument(thread, 3, 1, 1);
+  shorten_wait(thread, 3, 1);
 }
 
 void haste_socket_option(struct thread *thread) {
-  shorten_argument(thread, 3, 1, MICROSECOND);
+  shorten_setting(thread, 3, 1, MICROSECOND);
 }
 
 void haste_timer(struct thread *thread) {
-  shorten_argument(thread, 2, 2, 1);
+  shorten_setting(thread, 2, 2, 1);
 }
 
 void haste_interval_timer(struct thread *thread) {
-  shorten_argument(thread, 1, 2, MICROSECOND);
+  shorten_setting(thread, 1, 2, MICROSECOND);
 }
 
 /* These calls write the time that is left into their timeout, which is the copy. */
@@ -119,13 +133,13 @@ static void finish_select(struct thread *thread) {
 }
 
 void haste_select(struct thread *thread) {
-  if (shorten_argument(thread, 4, 1, machine_call(thread) == SYS_pselect6 ? 1 : MICROSECOND)) {
+  if (shorten_wait(thread, 4, machine_call(thread) == SYS_pselect6 ? 1 : MICROSECOND)) {
     thread->on_return = finish_select;
   }
 }
 
 void haste_ppoll(struct thread *thread) {
-  if (shorten_argument(thread, 2, 1, 1)) {
+  if (shorten_wait(thread, 2, 1)) {
     thread->on_return = finish_select;
   }
 }
@@ -142,7 +156,7 @@ static void finish_sleep(struct thread *thread) {
 
 void haste_sleep(struct thread *thread) {
   bool has_clock = machine_call(thread) == SYS_clock_nanosleep;
-  if ((!has_clock || clocks_scale(machine_argument(thread, 0)) != NO_SCALE) && shorten_argument(thread, has_clock ? 2 : 0, 1, 1)) {
+  if ((!has_clock || clocks_scale(machine_argument(thread, 0)) != NO_SCALE) && shorten_wait(thread, has_clock ? 2 : 0, 1)) {
     thread->on_return = finish_sleep;
   }
 }

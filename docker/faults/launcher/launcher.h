@@ -95,6 +95,23 @@ struct repeated_wait {
   uint64_t saved_mask;
 };
 
+enum timed_state {
+  NOT_TIMED,
+  TIMED_WAITING,
+  TIMED_INTERRUPTED,
+  TIMED_REWOUND
+};
+
+/* A wait that must follow a change of speed (retiming.c). */
+struct timed_wait {
+  enum timed_state state;
+  /* The end of a relative timeout, on the program's monotonic clock. */
+  int64_t end;
+  /* Tells the repeated call from a call of a signal handler. */
+  uint64_t stack;
+  struct user_regs_struct start;
+};
+
 /* Since when a thread has been asleep (sleeps.c). */
 struct sleep {
   bool is_watched;
@@ -117,6 +134,7 @@ struct thread {
   int64_t held_since;
   struct edits edits;
   struct repeated_wait wait;
+  struct timed_wait timed;
   struct sleep sleep;
   struct ring *registered_rings;
   /* The first argument of a running timer_create, which its result overwrites on arm64. */
@@ -185,7 +203,9 @@ bool clocks_are_true(void);
 int clocks_nearest(int64_t wrong_time);
 int64_t clocks_to_true(int clock, int64_t wrong_time);
 void clocks_adopt(struct process *process, uint64_t stub_data);
-void clocks_hasten(int speed, int64_t origin);
+void clocks_set_speed(int wanted_speed, struct bend since);
+bool clocks_have_speed(void);
+int64_t clocks_monotonic(void);
 int clocks_speed(void);
 void clocks_set(long jump_ms, int rate_percent);
 void clocks_give_up(const char *reason);
@@ -196,6 +216,7 @@ struct clock_report clocks_report(void);
 extern const char *control_folder;
 void control_begin(void);
 void control_read(void);
+void control_read_speed(void);
 void control_answer(void);
 void control_tell_synced(const char *files);
 void control_complain(const char *problem);
@@ -287,6 +308,13 @@ char *read_text(const char *path, char *text, size_t size);
 char *proc_read(pid_t thread, const char *name, char *text, size_t size);
 long proc_field(const char *text, const char *label, int base, long fallback);
 char *proc_descriptor_info(pid_t thread, int descriptor, char *text, size_t size);
+
+/* retiming.c */
+bool retiming_follow(struct thread *thread);
+int64_t retiming_time_left(struct thread *thread, int64_t timeout);
+void retiming_skip(struct thread *thread);
+void retiming_interrupt_all(void);
+bool retiming_rewind(struct thread *thread);
 
 /* rings.c */
 void rings_setup(struct thread *thread);

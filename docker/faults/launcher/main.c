@@ -2,15 +2,14 @@
  * launcher FOLDER clocks|syncs|clocks,syncs|files PROGRAM ARGUMENT...
  *
  * Runs any program with wrong clocks, and with slow or failing syncs. It needs no privilege. Files in FOLDER control it (control.c).
- * With "files", it watches the program's files instead (files.c). With "clocks,fast=SPEED@ORIGIN", its time passes SPEED times faster
- * since ORIGIN, a true monotonic time in nanoseconds.
+ * With "files", it watches the program's files instead (files.c). With "clocks,fast", the lab sets the speed of its time.
  *
  * This process becomes the program, so process ID, signals and exit status stay as they are. A second process, the tracer, follows
  * it and all its descendants. If tracing is not allowed, the program runs untouched, and FOLDER/problem says why.
  *
  *   start reading   calls.c lists the system calls, filter.c makes the kernel stop at them, and tracer.c handles each stop
  *   wrong clocks    clocks.c decides the skew, and vdso.c puts stub.c into each process
- *   their timeouts  deadlines.c, rings.c for io_uring, and haste.c for fast clocks
+ *   their timeouts  deadlines.c, rings.c for io_uring, and haste.c and retiming.c for fast clocks
  *   disks           syncs.c, files.c
  *   no side effects waits.c, with signals.c and sleeps.c
  *   tools           threads.c, machine.c, memory.c, undumpable.c, edits.c, proc.c
@@ -137,13 +136,7 @@ static unsigned parse_jobs(const char *text) {
   if (strcmp(text, "files") == 0) {
     return FILES;
   }
-  const char *fast = strstr(text, "fast=");
-  int speed = 1;
-  long origin;
-  if (fast && sscanf(fast, "fast=%d@%ld", &speed, &origin) == 2 && speed > 1) {
-    clocks_hasten(speed, origin);
-  }
-  return (strstr(text, "clocks") ? CLOCKS : 0) | (strstr(text, "syncs") ? SYNCS : 0) | (speed > 1 ? FAST : 0);
+  return (strstr(text, "clocks") ? CLOCKS : 0) | (strstr(text, "syncs") ? SYNCS : 0) | (strstr(text, "fast") ? FAST : 0);
 }
 
 int main(int count, char **words) {

@@ -80,7 +80,7 @@ static void see_filtered_call(struct thread *thread) {
 static void see_call_end(struct thread *thread) {
   void (*on_return)(struct thread *) = thread->on_return;
   thread->on_return = NULL;
-  if (!machine_load(thread)) {
+  if (!machine_load(thread) || retiming_rewind(thread)) {
     return;
   }
   if (on_return) {
@@ -175,6 +175,9 @@ void tracer_run(unsigned jobs) {
   for (;;) {
     int64_t now = true_time(CLOCK_MONOTONIC);
     if (now >= control_time) {
+      if (jobs & FAST) {
+        control_read_speed();
+      }
       control_read();
       sleeps_sample(now);
       control_time = now + (jobs == FILES ? CONTROL_INTERVAL_FOR_FILES : CONTROL_INTERVAL);

@@ -61,7 +61,8 @@ final class ArchitectureTest {
                 "why | checker checker.history cluster faults judge",
                 "report | checker.history checker.model checker.txn checker cluster judge faults"
                         + " earlier why",
-                "storms | checker.history cluster faults judge plan report shards",
+                "storms | checker.history cluster faults judge plan report shards checker run"
+                    + " search subject program",
                 "earlier | judge",
                 "serve | report",
                 "nightly | report judge shards",

@@ -238,6 +238,14 @@ final class ProgramTestTest {
     }
 
     @Test
+    void aWaivedStallIsNeitherAViolationNorValid() throws IOException {
+        Path program = Files.writeString(folder.resolve("silent.sh"), NEVER_ANSWERS);
+        int status =
+                test("--bin", "sh " + program, "--nodes=1", "--time-limit=1s", "--waive=progress");
+        assertThat(status).as(out + "\n" + err).isEqualTo(2);
+    }
+
+    @Test
     void aMajorityOfTheNodesNeedNotTakeWritesIfSomeMayHaveLostTheirVote() {
         Path program = Path.of("../../shared/findings/accused/members-in-command/node.py");
         assumeTrue(Files.exists(program), "no shared data at " + program);

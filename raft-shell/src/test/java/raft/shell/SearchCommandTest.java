@@ -8,17 +8,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.faults.FaultPlan;
 import raft.harness.netns.Namespaces;
+import raft.harness.plan.PlanFile;
 import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Tests the search on nodes with sockets. */
 @Tag("containers") // Like containers, namespaces need real time and the built lab.
-@Tag("nightly")
 @NeedsPrograms({"python3", "gcc"})
 final class SearchCommandTest {
     private static final Path SOCKETS = CommandRun.HOME.resolve("examples/sockets");
@@ -93,6 +95,22 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
     }
 
     @Test
+    void aShortSearchReadsTheMessagesOfAWarmClusterAndLeavesAPlan() throws IOException {
+        Commands.Ended search =
+                searchExample("", "", "--count 2 --nodes 3 --time-limit 5s --jobs 1");
+        assertThat(search.status()).as("%s", search).isZero();
+        assertThat(search.out())
+                .containsIgnoringWhitespaces("checked one leader per term", "in 2 storms");
+        FaultPlan played =
+                PlanFile.read(folder.resolve("runs/latest/plan.json"), List.of("n1", "n2", "n3"));
+        assertThat(played.faults()).hasSizeGreaterThan(2);
+        assertThat(folder.resolve("runs/latest/results.json"))
+                .content()
+                .contains("all packets pass through the lab");
+    }
+
+    @Test
+    @Tag("nightly")
     void theCorrectExampleIsNotAccused() throws IOException {
         Commands.Ended search = searchExample("", "", "--count 6");
 
@@ -100,6 +118,7 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
     }
 
     @Test
+    @Tag("nightly")
     void nodesThatNeedMuchOfTheProcessorGetSlowerClocks() throws IOException {
         Commands.Ended search =
                 searchExample(
@@ -109,6 +128,7 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
     }
 
     @Test
+    @Tag("nightly")
     void aVoteThatIsForgottenInARestartIsFound() throws IOException {
         Commands.Ended search =
                 searchExample(
@@ -121,6 +141,7 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
     }
 
     @Test
+    @Tag("nightly")
     void aMergedSearchLeadsToTheRunOfItsFinding() throws IOException {
         Commands.Ended search =
                 searchExample(
@@ -143,6 +164,7 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
     }
 
     @Test
+    @Tag("nightly")
     void aStaleReadDoesNotHideALostWrite() throws IOException {
         Commands.Ended search =
                 search(

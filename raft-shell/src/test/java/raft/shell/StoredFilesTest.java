@@ -154,6 +154,16 @@ final class StoredFilesTest {
     }
 
     @Test
+    void oldSearchesInBothKindsOfTimeKeepTheirFailures() throws IOException {
+        Path files = Releases.copy(Releases.FOLDER.resolve("af317c31"), folder);
+        for (String store : List.of("store", "project/found")) {
+            String merge = "sim run --merge " + files.resolve(store).resolve("sim-seeds");
+            assertThat(run(merge + " --store " + folder.resolve("merged"))).isOne();
+            assertThat(out.toString()).contains("repeat it: ");
+        }
+    }
+
+    @Test
     void oldNightIsResumedAndComparedWithLaterOnes() throws IOException {
         Path store = Releases.copy(FIRST, folder).resolve("store");
         Path night = Releases.in(store.resolve("nightly")).getFirst();

@@ -1,7 +1,7 @@
 package raft.harness.bin;
 
 import raft.harness.cluster.Cluster;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 
 import java.io.IOException;
@@ -20,10 +20,10 @@ public final class ProgramClusters {
      * @throws IOException if a node does not start; the message is one sentence
      */
     public static Cluster start(
-            ProgramSettings settings, Needs needs, Tempo tempo, Consumer<String> remarks)
+            ProgramSettings settings, Needs needs, ScaledClock clock, Consumer<String> remarks)
             throws IOException {
         return settings.abilities().steps()
                 ? StepCluster.start(settings, remarks)
-                : RealTimeCluster.start(settings, needs, tempo, remarks);
+                : RealTimeCluster.start(settings, needs, clock, remarks);
     }
 }

@@ -2,7 +2,7 @@ package raft.harness.bin;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.docker.engine.FaultTools;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
@@ -30,14 +30,14 @@ final class RealMachines implements Machines {
     private final ProgramCluster cluster;
     private final Tool<Path> tools;
     private final Needs needs;
-    private final Tempo tempo;
+    private final ScaledClock clock;
     private final Map<ProgramNode, Launcher> launchers = new HashMap<>();
     private final Map<Event.FaultChange, Map<ProgramNode, Adjustment>> underWay = new HashMap<>();
     private final Map<Adjustment, FaultOutcome> outcomes = new HashMap<>();
     private final Set<Long> strobing = new HashSet<>();
 
-    RealMachines(ProgramCluster cluster, Needs needs, Tempo tempo) throws IOException {
-        this.tempo = tempo;
+    RealMachines(ProgramCluster cluster, Needs needs, ScaledClock clock) throws IOException {
+        this.clock = clock;
         this.cluster = cluster;
         this.needs = needs;
         this.tools =
@@ -46,7 +46,9 @@ final class RealMachines implements Machines {
                         : Tool.missing(Needs.UNPREPARED);
         for (ProgramNode node : tools.value() == null ? List.<ProgramNode>of() : cluster.nodes) {
             launchers.put(
-                    node, new Launcher(Launcher.at(Files.createDirectories(folder(node))), needs));
+                    node,
+                    new Launcher(Launcher.at(Files.createDirectories(folder(node))), needs)
+                            .following(clock));
         }
     }
 
@@ -67,12 +69,12 @@ final class RealMachines implements Machines {
                                 tools.get().resolve("launcher").toString(),
                                 folder(node).toString(),
                                 needs,
-                                tempo));
+                                clock));
     }
 
     /** Returns why the clocks do not run fast although they should, or "". */
     String whyNotFast() {
-        return !tempo.isFast()
+        return !clock.isAdjustable()
                 ? ""
                 : launchers.values().stream()
                         .map(Launcher::whyNotFast)

@@ -3,7 +3,8 @@ package raft.harness.bin;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.MessageProgress;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Cue;
 import raft.harness.faults.Needs;
 import raft.harness.files.OutputTimes;
@@ -72,7 +73,7 @@ public final class RealTimeCluster extends ProgramCluster {
      */
     private static final int MESSAGES_PER_TURN = 256;
 
-    private final Tempo tempo;
+    private final ScaledClock clock;
     private long startNanos;
     private final BlockingQueue<Incoming> incoming = new ArrayBlockingQueue<>(INCOMING_MAX);
     private final List<@Nullable Life> lives = new ArrayList<>();
@@ -120,9 +121,9 @@ public final class RealTimeCluster extends ProgramCluster {
      * @throws IOException if a node does not start; the message is one sentence
      */
     public static RealTimeCluster start(
-            ProgramSettings settings, Needs needs, Tempo tempo, Consumer<String> remarks)
+            ProgramSettings settings, Needs needs, ScaledClock clock, Consumer<String> remarks)
             throws IOException {
-        RealTimeCluster cluster = new RealTimeCluster(settings, needs, tempo, remarks);
+        RealTimeCluster cluster = new RealTimeCluster(settings, needs, clock, remarks);
         boolean ready = false;
         try {
             cluster.nodes.forEach(cluster::start);
@@ -138,7 +139,7 @@ public final class RealTimeCluster extends ProgramCluster {
             }
             ready = true;
             // Reset the clock, so that the times in the message log match those in the history.
-            cluster.startNanos = tempo.nanoTime();
+            cluster.startNanos = clock.nanoTime();
             return cluster;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -151,13 +152,13 @@ public final class RealTimeCluster extends ProgramCluster {
     }
 
     private RealTimeCluster(
-            ProgramSettings settings, Needs needs, Tempo tempo, Consumer<String> remarks)
+            ProgramSettings settings, Needs needs, ScaledClock clock, Consumer<String> remarks)
             throws IOException {
         super(settings, remarks);
-        this.tempo = tempo;
-        this.startNanos = tempo.nanoTime();
+        this.clock = clock;
+        this.startNanos = clock.nanoTime();
         nodes.forEach(_ -> lives.add(null));
-        this.machines = new RealMachines(this, needs, tempo);
+        this.machines = new RealMachines(this, needs, clock);
     }
 
     @Override
@@ -174,23 +175,27 @@ public final class RealTimeCluster extends ProgramCluster {
 
     @Override
     public long nowNanos() {
-        return tempo.nanoTime() - startNanos;
+        return clock.nanoTime() - startNanos;
     }
 
     @Override
     public long utcMillis() {
-        return tempo.utcMillis();
+        return clock.utcMillis();
     }
 
     @Override
     public int speed() {
-        return tempo.speed();
+        return clock.speed();
     }
 
     @Override
-    public List<String> hindrances() {
-        String why = machines.whyNotFast();
-        return why.isEmpty() ? List.of() : List.of("the clocks cannot run fast: " + why);
+    public String whyNotFast() {
+        return machines.whyNotFast();
+    }
+
+    @Override
+    public MessageProgress messageProgress() {
+        return observer.progress();
     }
 
     @Override
@@ -223,7 +228,7 @@ public final class RealTimeCluster extends ProgramCluster {
         long next = agenda.isEmpty() ? untilNanos : agenda.first().timeNanos();
         Incoming first =
                 incoming.poll(
-                        tempo.trueNanos(Math.min(untilNanos, next) - nowNanos()),
+                        clock.trueNanos(Math.min(untilNanos, next) - nowNanos()),
                         TimeUnit.NANOSECONDS);
         for (int i = 0; first != null && i < MESSAGES_PER_TURN; i++) {
             take(first);
@@ -319,7 +324,7 @@ public final class RealTimeCluster extends ProgramCluster {
             process = new NodeProcess(machines.program(node), node.name(), settings.folder());
             OutputTimes.follow(
                     NodeProcess.log(settings.folder(), node.name()),
-                    tempo::utcNanos,
+                    clock::utcNanos,
                     process::isAlive);
         } catch (IOException e) {
             broken(node.name(), "could not be started: " + e.getMessage());

@@ -103,6 +103,16 @@ public interface Cluster extends AutoCloseable {
         return 1;
     }
 
+    /** Returns why the nodes cannot follow an adjustable {@link ScaledClock}, or "". */
+    default String whyNotFast() {
+        return "";
+    }
+
+    /** This is cheap enough to be called after each fault. */
+    default MessageProgress messageProgress() {
+        return MessageProgress.NONE;
+    }
+
     /**
      * Returns whether the lab knows Raft's messages when it carries them, so that {@link #await}
      * works.

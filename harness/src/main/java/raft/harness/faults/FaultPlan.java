@@ -42,6 +42,8 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
 
     public static final FaultPlan NONE = new FaultPlan(List.of());
 
+    private static final long STALL_MILLIS_MIN = 30_000;
+    private static final long STALL_ELECTIONS = 12;
     private static final long SLOT_MILLIS = 9_000;
     private static final long WARM_UP_MILLIS = 2_000;
 
@@ -60,15 +62,15 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
                                 Comparator.comparingLong(PlannedFault::startMillis)
                                         .thenComparingLong(PlannedFault::id))
                         .toList();
-        long distinctIds = faults.stream().mapToLong(PlannedFault::id).distinct().count();
-        if (distinctIds != faults.size()) {
+        Set<Long> ids = faults.stream().map(PlannedFault::id).collect(Collectors.toSet());
+        if (ids.size() != faults.size()) {
             throw new IllegalArgumentException("the plan gives the same id to several faults");
         }
         for (PlannedFault fault : faults) {
             for (Trigger trigger : List.of(fault.trigger(), fault.until())) {
                 if (Trigger.awaited(trigger)
                                 instanceof Trigger.OfFault(long id, Trigger.Stage ignored)
-                        && (id == fault.id() || faults.stream().noneMatch(f -> f.id() == id))) {
+                        && (id == fault.id() || !ids.contains(id))) {
                     throw new IllegalArgumentException(
                             "fault "
                                     + fault.id()
@@ -94,9 +96,39 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
         return electionMillis > 0;
     }
 
+    /** Returns how long a cluster without faults may take no write. */
+    public static long stallMillis(long electionMillis) {
+        return Math.max(STALL_MILLIS_MIN, STALL_ELECTIONS * electionMillis);
+    }
+
     /** Creates a plan that is not a storm. */
     public FaultPlan(List<PlannedFault> faults) {
         this(faults, false);
+    }
+
+    /**
+     * Appends another paced plan, whose election time then counts. Both must number their faults
+     * from 1.
+     *
+     * @param lastId the other plan begins when the cluster has recovered from this fault
+     */
+    public FaultPlan followedBy(FaultPlan next, long lastId) {
+        if (faults.isEmpty()) {
+            return next;
+        }
+        long start = faults.getLast().startMillis();
+        Trigger rest = new Trigger.OfFault(lastId, Trigger.Stage.RECOVERED);
+        List<PlannedFault> all = new ArrayList<>(faults);
+        for (PlannedFault fault : next.faults) {
+            PlannedFault moved =
+                    fault.renumbered(id -> id + faults.size())
+                            .at(start, start + fault.durationMillis());
+            all.add(
+                    Trigger.awaited(moved.trigger()) == null
+                            ? moved.on(Trigger.awaiting(moved.trigger(), rest), moved.until())
+                            : moved);
+        }
+        return new FaultPlan(all, isStorm, next.electionMillis);
     }
 
     /** Returns this plan with other faults. A storm stays a storm. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 
 /**
  * One fault of a plan.
@@ -203,5 +204,26 @@ public record PlannedFault(
                     order == null ? members : order,
                     known.complete(new TreeMap<>(parameters == null ? Map.of() : parameters)));
         }
+    }
+
+    /** Changes its own ID, and those of the faults that it waits for. */
+    public PlannedFault renumbered(LongUnaryOperator ids) {
+        return new PlannedFault(
+                ids.applyAsLong(id),
+                kind,
+                target,
+                renumbered(trigger, ids),
+                startMillis,
+                renumbered(until, ids),
+                endMillis,
+                order,
+                parameters);
+    }
+
+    private static Trigger renumbered(Trigger event, LongUnaryOperator ids) {
+        Trigger.OfFault other = Trigger.awaited(event);
+        return other == null
+                ? event
+                : Trigger.renumbered(event, ids.applyAsLong(other.id()) - other.id());
     }
 }

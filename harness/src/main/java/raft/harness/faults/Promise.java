@@ -9,7 +9,9 @@ public enum Promise {
     /** A read shows the latest write. */
     FRESH_READS,
     /** A node that restarts remembers its state. */
-    DURABILITY;
+    DURABILITY,
+    /** A majority that can communicate takes writes. */
+    PROGRESS;
 
     /** The name in {@code --waive} and in files. */
     public String label() {
@@ -36,6 +38,6 @@ public enum Promise {
             }
         }
         throw new IllegalArgumentException(
-                "'" + label + "' is no promise; choose from fresh-reads and durability");
+                "'" + label + "' is no promise; choose from fresh-reads, durability and progress");
     }
 }

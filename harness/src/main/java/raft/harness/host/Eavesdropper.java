@@ -3,6 +3,7 @@ package raft.harness.host;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.LogWindow;
+import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.FaultAction;
@@ -78,6 +79,10 @@ public interface Eavesdropper extends AutoCloseable {
 
     default List<Transition> transitions(Map<String, Transition> after) {
         return List.of();
+    }
+
+    default MessageProgress progress() {
+        return MessageProgress.NONE;
     }
 
     default @Nullable Overheard overheard() {

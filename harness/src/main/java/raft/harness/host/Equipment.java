@@ -1,6 +1,6 @@
 package raft.harness.host;
 
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 
 /**
@@ -11,7 +11,11 @@ import raft.harness.faults.Needs;
  * @param shutdownMillis how long a node may take to end after SIGTERM
  */
 public record Equipment(
-        Needs needs, String files, long shutdownMillis, Eavesdropper eavesdropper, Tempo tempo) {
+        Needs needs,
+        String files,
+        long shutdownMillis,
+        Eavesdropper eavesdropper,
+        ScaledClock clock) {
     public static final long SHUTDOWN_MILLIS = 10_000;
 
     public static final Equipment NONE = new Equipment(Needs.NONE, "");
@@ -21,10 +25,10 @@ public record Equipment(
     }
 
     public Equipment(Needs needs, String files, long shutdownMillis) {
-        this(needs, files, shutdownMillis, Eavesdropper.NONE, Tempo.TRUE);
+        this(needs, files, shutdownMillis, Eavesdropper.NONE, ScaledClock.TRUE);
     }
 
-    public Equipment with(Eavesdropper other, Tempo otherTempo) {
-        return new Equipment(needs, files, shutdownMillis, other, otherTempo);
+    public Equipment with(Eavesdropper other, ScaledClock otherClock) {
+        return new Equipment(needs, files, shutdownMillis, other, otherClock);
     }
 }

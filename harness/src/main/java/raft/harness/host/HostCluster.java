@@ -7,6 +7,7 @@ import raft.harness.cluster.ClientSide;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.Invocation;
+import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.SlowStep;
 import raft.harness.faults.ActiveFault;
@@ -131,8 +132,8 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
             throws IOException {
         super(
                 new OverheardNodes(
-                        statuses, settings.equipment.eavesdropper(), settings.equipment.tempo()),
-                settings.equipment.tempo());
+                        statuses, settings.equipment.eavesdropper(), settings.equipment.clock()),
+                settings.equipment.clock());
         this.eavesdropper = settings.equipment.eavesdropper();
         this.hosts = hosts;
         this.forwarding = forwarding;
@@ -321,7 +322,12 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     @Override
     public void invoke(Invocation invocation) {
         clients.invoke(
-                invocation.within(settings.equipment.tempo().trueNanos(invocation.timeoutNanos())));
+                invocation.within(settings.equipment.clock().trueNanos(invocation.timeoutNanos())));
+    }
+
+    @Override
+    public MessageProgress messageProgress() {
+        return eavesdropper.progress();
     }
 
     @Override

@@ -7,7 +7,7 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.Transition;
 
 import java.util.List;
@@ -25,29 +25,29 @@ public abstract class ObservedCluster implements Cluster, Inspection {
     /** A node that has not answered after this time counts as unreachable. */
     static final long OBSERVE_MILLIS = 800;
 
-    private final Tempo tempo;
+    private final ScaledClock clock;
     private final long originNanos;
     private final Inspection statuses;
     private final BlockingQueue<Completion> completions = new LinkedBlockingQueue<>();
 
     protected ObservedCluster(Inspection statuses) {
-        this(statuses, Tempo.TRUE);
+        this(statuses, ScaledClock.TRUE);
     }
 
-    protected ObservedCluster(Inspection statuses, Tempo tempo) {
+    protected ObservedCluster(Inspection statuses, ScaledClock clock) {
         this.statuses = statuses;
-        this.tempo = tempo;
-        this.originNanos = tempo.nanoTime();
+        this.clock = clock;
+        this.originNanos = clock.nanoTime();
     }
 
     @Override
     public int speed() {
-        return tempo.speed();
+        return clock.speed();
     }
 
     @Override
     public long utcMillis() {
-        return tempo.utcMillis();
+        return clock.utcMillis();
     }
 
     /** Returns whether {@link #poll} has nothing to report. */
@@ -62,7 +62,7 @@ public abstract class ObservedCluster implements Cluster, Inspection {
 
     @Override
     public long nowNanos() {
-        return tempo.nanoTime() - originNanos;
+        return clock.nanoTime() - originNanos;
     }
 
     /** Reports the result of an operation, fault or observation. Any thread may call it. */
@@ -73,7 +73,7 @@ public abstract class ObservedCluster implements Cluster, Inspection {
     @Override
     public @Nullable Completion poll(long deadlineNanos) throws InterruptedException {
         return completions.poll(
-                tempo.trueNanos(Math.max(0, deadlineNanos - nowNanos())), TimeUnit.NANOSECONDS);
+                clock.trueNanos(Math.max(0, deadlineNanos - nowNanos())), TimeUnit.NANOSECONDS);
     }
 
     @Override

@@ -3,7 +3,7 @@ package raft.harness.host;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.Transition;
 
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Shows the state of the nodes from their messages, if they do not tell it when asked. */
-record OverheardNodes(Inspection asked, Eavesdropper eavesdropper, Tempo tempo)
+record OverheardNodes(Inspection asked, Eavesdropper eavesdropper, ScaledClock clock)
         implements Inspection {
     @Override
     public CompletableFuture<List<NodeStatus>> statuses(long timeoutMillis) {
@@ -40,7 +40,7 @@ record OverheardNodes(Inspection asked, Eavesdropper eavesdropper, Tempo tempo)
 
     /** The lab stamps sampled changes with the true time. */
     private List<Transition> inNodesTime(List<Transition> changes) {
-        return changes.stream().map(one -> one.at(tempo.utcMillisAt(one.millis()))).toList();
+        return changes.stream().map(one -> one.at(clock.utcMillisAt(one.millis()))).toList();
     }
 
     @Override

@@ -130,4 +130,12 @@ public final class Judges {
             return first.isViolation() && !first.rule().isLiveness() ? List.of() : judge.judge(run);
         };
     }
+
+    /** Drops a judge's findings of stalls. A stalled run still lacks its final reads. */
+    public static Judge withoutLiveness(Judge judge) {
+        return run ->
+                judge.judge(run).stream()
+                        .filter(one -> !(one.isViolation() && one.rule().isLiveness()))
+                        .toList();
+    }
 }

@@ -2,7 +2,7 @@ package raft.harness.launcher;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.Needs;
 
@@ -91,20 +91,33 @@ public final class Launcher {
 
     /** Returns the words to put before a node's command. Both paths are as the node sees them. */
     public static List<String> words(String program, String folder, Needs needs) {
-        return words(program, folder, needs, Tempo.TRUE);
+        return words(program, folder, needs, ScaledClock.TRUE);
     }
 
     /** The same for a node whose clocks may run fast. Those take no faults. */
-    public static List<String> words(String program, String folder, Needs needs, Tempo tempo) {
+    public static List<String> words(
+            String program, String folder, Needs needs, ScaledClock clock) {
         return List.of(
                 program,
                 folder,
                 (needs.clocks() && needs.syncs()
                                 ? "clocks,syncs"
                                 : needs.clocks() ? "clocks" : "syncs")
-                        + (tempo.isFast()
-                                ? ",fast=" + tempo.speed() + "@" + tempo.originNanos()
-                                : ""));
+                        + (clock.isAdjustable() ? ",fast" : ""));
+    }
+
+    /** Keeps the node's clocks in step with this one. Call it before the node starts. */
+    public Launcher following(ScaledClock clock) {
+        clock.follow(this::sendSpeed);
+        return this;
+    }
+
+    private void sendSpeed(ScaledClock.Segment now) {
+        try {
+            folder.write("speed", now.speed() + " " + now.sinceNanos() + " " + now.leadNanos());
+        } catch (IOException e) {
+            // The folder is gone, and the node with it.
+        }
     }
 
     /**

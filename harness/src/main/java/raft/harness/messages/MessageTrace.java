@@ -61,6 +61,10 @@ final class MessageTrace {
         return isComplete;
     }
 
+    boolean isNearlyFull() {
+        return bytes > bytesMax * 3 / 4;
+    }
+
     long bytes() {
         return bytes;
     }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Gist;
 import raft.harness.cluster.LogWindow;
+import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.Cue;
@@ -163,6 +164,10 @@ public final class Observer {
     public List<Completion.Heard> heard(Message message, Set<Cue> awaited) {
         Said said = underway.get(message);
         return said == null || !hearsRaft() ? List.of() : said.heard(awaited);
+    }
+
+    public MessageProgress progress() {
+        return raftMessages.progress();
     }
 
     /** Returns whether the messages are known to be those of Raft. */

@@ -1,5 +1,6 @@
 package raft.harness.messages;
 
+import raft.harness.cluster.MessageProgress;
 import raft.harness.faults.Cue;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
@@ -36,6 +37,7 @@ public final class RaftMessages {
     private RuleCheck check;
     private int correctionCount;
     private long eventCount;
+    private long firstCandidacyMillis;
 
     // The newest retrial, and how many events and breaches it knew.
     private Retrial.Result result = Retrial.Result.CLEAN;
@@ -125,6 +127,9 @@ public final class RaftMessages {
                 understanding.see(rpc);
                 reports.sent(rpc);
                 said.from.state.sent(rpc);
+                if (firstCandidacyMillis == 0 && rpc.kind == Kind.VOTE_REQUEST) {
+                    firstCandidacyMillis = said.millis;
+                }
                 if (rpc.cues.contains(Cue.NEW_LEADER)) {
                     constellations.elected(rpc.from, check.reigns.voters);
                 }
@@ -187,6 +192,15 @@ public final class RaftMessages {
         }
         boolean isDue = breachCount != triedBreachCount || 2 * eventCount > 3 * triedEventCount;
         return isDue && result.violations().isEmpty() ? broken() : result.violations();
+    }
+
+    public MessageProgress progress() {
+        return new MessageProgress(
+                understanding.messageCount(),
+                firstCandidacyMillis,
+                !brokenSoFar().isEmpty(),
+                trace.isNearlyFull(),
+                constellations.seen());
     }
 
     private Retrial.Result retrial() {

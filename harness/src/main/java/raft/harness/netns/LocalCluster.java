@@ -53,22 +53,20 @@ public final class LocalCluster extends HostCluster {
 
     @Override
     public List<String> hindrances() {
-        return Stream.of(
+        return Stream.concat(
                         super.hindrances().stream(),
-                        hosts.hindrances().flatMap(node -> node.fatal(exits())),
-                        slowClocks())
-                .flatMap(lines -> lines)
+                        hosts.hindrances().flatMap(node -> node.fatal(exits())))
                 .toList();
     }
 
-    private Stream<String> slowClocks() {
+    @Override
+    public String whyNotFast() {
         return hosts.all().stream()
-                .filter(_ -> speed() > 1)
                 .map(host -> host.instruments().launcher())
                 .map(tool -> tool.value() == null ? tool.whyNot() : tool.get().whyNotFast())
                 .filter(why -> !why.isEmpty())
-                .map(why -> "the clocks cannot run fast: " + why)
-                .limit(1);
+                .findFirst()
+                .orElse("");
     }
 
     @Override

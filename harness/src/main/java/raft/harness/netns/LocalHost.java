@@ -1,6 +1,6 @@
 package raft.harness.netns;
 
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.host.Instruments;
 import raft.harness.host.NodeHost;
@@ -51,7 +51,7 @@ final class LocalHost implements NodeHost {
             Layout layout,
             Tool<Path> tools,
             Needs needs,
-            Tempo tempo,
+            ScaledClock clock,
             Path log)
             throws IOException {
         this.node = node;
@@ -99,7 +99,9 @@ final class LocalHost implements NodeHost {
                         "",
                         false,
                         launches
-                                ? Tool.of(new Launcher(Launcher.at(disk.outside(control)), needs))
+                                ? Tool.of(
+                                        new Launcher(Launcher.at(disk.outside(control)), needs)
+                                                .following(clock))
                                 : Tool.missing(
                                         needs.launcher() ? tools.whyNot() : Needs.UNPREPARED),
                         Tool.of(disk),
@@ -110,11 +112,11 @@ final class LocalHost implements NodeHost {
                         Namespaces.enter(shell.pid()),
                         launches
                                 ? Launcher.words(
-                                        LocalDisk.TOOLS + "/launcher", control, needs, tempo)
+                                        LocalDisk.TOOLS + "/launcher", control, needs, clock)
                                 : List.of(),
                         layout,
                         log,
-                        tempo);
+                        clock);
     }
 
     @Override

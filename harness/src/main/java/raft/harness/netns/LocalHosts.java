@@ -2,7 +2,7 @@ package raft.harness.netns;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.host.Eavesdropper;
 import raft.harness.host.Forwarding;
@@ -101,7 +101,11 @@ public final class LocalHosts implements Hosts {
      * @param tools the folder with the programs that are built from it
      */
     public void create(
-            Path scripts, Tool<Path> tools, Needs needs, Tempo tempo, Consumer<String> progress)
+            Path scripts,
+            Tool<Path> tools,
+            Needs needs,
+            ScaledClock clock,
+            Consumer<String> progress)
             throws IOException {
         relay = needs.relay() && tools.value() != null ? tools.get().resolve("relay") : null;
         whyNoTools = tools.whyNot();
@@ -156,7 +160,7 @@ public final class LocalHosts implements Hosts {
                                             layout,
                                             tools,
                                             needs,
-                                            tempo,
+                                            clock,
                                             runFolder
                                                     .resolve("nodes")
                                                     .resolve(node.name())

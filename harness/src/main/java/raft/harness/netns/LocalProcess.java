@@ -2,7 +2,7 @@ package raft.harness.netns;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.files.OutputTimes;
 import raft.harness.host.Limits;
 import raft.harness.host.NodeControl;
@@ -51,7 +51,7 @@ exit $status\
     private final LocalNode node;
     private final List<String> command = new ArrayList<>();
     private final Path log;
-    private final Tempo tempo;
+    private final ScaledClock clock;
     private final NodeUser user;
 
     // Guarded by this.
@@ -70,10 +70,10 @@ exit $status\
             List<String> launcher,
             Layout layout,
             Path log,
-            Tempo tempo)
+            ScaledClock clock)
             throws IOException {
         this.node = node;
-        this.tempo = tempo;
+        this.clock = clock;
         this.log = log;
         this.user = layout.user();
         Files.createDirectories(log.getParent());
@@ -108,7 +108,7 @@ exit $status\
         builder.environment().putAll(node.environment());
         try {
             process = builder.start();
-            OutputTimes.follow(log, tempo::utcNanos, process::isAlive);
+            OutputTimes.follow(log, clock::utcNanos, process::isAlive);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

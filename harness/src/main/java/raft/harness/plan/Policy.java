@@ -60,9 +60,7 @@ public record Policy(
         /** The run costs real time, so it ends soon after a violation is found. */
         ENDS_AT_VIOLATION,
         /** The lab can carry the nodes' packets, so a storm is an {@link AimedStorm}. */
-        AIMS_STORMS,
-        /** A search has made the plan, so the command that repeats the run names its plan.json. */
-        IS_TRIAL
+        AIMS_STORMS
     }
 
     /** For our own node, in virtual time. */

@@ -16,6 +16,7 @@ import raft.harness.plan.Keyed.Purpose;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -91,6 +92,32 @@ public record Scenario(
     public Scenario(
             SimOptions options, FaultPlan plan, long runNanos, double rate, int concurrency) {
         this(options, plan, runNanos, rate, concurrency, OPERATION_TIMEOUT_NANOS, REGISTER, null);
+    }
+
+    /** Returns a scenario for nodes in real time. The lab adds no delay to their messages. */
+    public static Scenario ofRealNodes(long seed, List<String> members, FaultPlan plan, Load load) {
+        SimOptions options =
+                SimOptions.defaults(seed, members.size())
+                        .withNames(members)
+                        .withNetwork(new SimOptions.Network(0, 0, 0, 0, 0, 0));
+        return new Scenario(options, plan, 0, load.rate(), load.clients()).with(load);
+    }
+
+    public Load load() {
+        return new Load(workload, rate, concurrency, Duration.ofNanos(operationTimeoutNanos));
+    }
+
+    /** Returns this scenario with other clients. */
+    public Scenario with(Load load) {
+        return new Scenario(
+                options,
+                plan,
+                runNanos,
+                load.rate(),
+                load.clients(),
+                load.timeout().toNanos(),
+                load.workload(),
+                script);
     }
 
     /** Returns this scenario with other faults. */

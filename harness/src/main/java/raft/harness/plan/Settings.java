@@ -239,6 +239,17 @@ public record Settings(
         return plan != null ? plan.isPaced() : isStorm() && policy.has(Policy.Trait.AIMS_STORMS);
     }
 
+    /** Returns the settings that repeat a run whose plan has grown. */
+    public Settings played(FaultPlan plan, Load lastLoad, Duration length) {
+        return new Settings(
+                asked.withPlan(plan, asked.faults().planFile()),
+                members,
+                lastLoad,
+                new Faults(faults.names, FaultChoice.ofPlan(plan), faults.length),
+                length,
+                seed);
+    }
+
     /** Returns these settings for a plan that is saved in a file. */
     public Settings withPlanFile(Path file) {
         return new Settings(asked.withPlan(plan(), file), members, load, faults, time, seed);

@@ -183,7 +183,7 @@ final class ActiveFaults {
             if (fault.earliestEndMillis > nowMillis) {
                 nextMillis = Math.min(nextMillis, fault.earliestEndMillis);
             } else if (awaitsMajority(fault)) {
-                if (run.now() - changedMillis * 1_000_000 >= run.options.finalPhaseNanos()) {
+                if (run.now() - changedMillis * 1_000_000 >= run.stallNanos()) {
                     giveUpOnMajority(fault);
                 }
             } else if (latestMillis <= nowMillis || !run.state.canSee(until) || hasHappened) {
@@ -231,7 +231,7 @@ final class ActiveFaults {
                 && run.state.hasWrittenInVain()
                 && run.record.hadDataAt(run.now())
                 && 2 * run.state.away().size() < run.cluster.nodes().size()) {
-            run.record.stuckNanos = run.options.finalPhaseNanos();
+            run.record.stuckNanos = run.stallNanos();
             run.record.stuckWithout = run.state.away().stream().sorted().toList();
         } else {
             heal(fault);
@@ -273,6 +273,16 @@ final class ActiveFaults {
 
     long patienceNanos() {
         return Math.max(PATIENCE_NANOS, run.cluster.longestRestartMillis() * 1_000_000);
+    }
+
+    /** Returns whether a node is being started again. */
+    boolean isRestarting() {
+        return healing.values().stream().anyMatch(fault -> fault.resolved.action().mayRestart());
+    }
+
+    /** Returns whether the active faults, if any, must let the cluster take writes. */
+    boolean allowsWrites() {
+        return installing.isEmpty() && healing.isEmpty() && (inForce.isEmpty() || awaitsMajority());
     }
 
     boolean hasInjectedAny() {

@@ -78,14 +78,25 @@ final class ClusterState {
     private List<String> heard = List.of();
     private List<String> left = List.of();
     private final boolean isPaced;
-    private final long restNanos;
+    private long restNanos;
+    private long lastEnded;
 
     ClusterState(List<String> members, FaultPlan plan) {
         this.isPaced = plan.isPaced();
-        this.restNanos = isPaced ? plan.electionMillis() * 1_000_000 / 4 : REST_NANOS;
+        follow(plan);
         this.members = members;
         this.voters = members;
         plan.logTexts().forEach(text -> lineCounts.put(text, 0L));
+    }
+
+    /** Takes the election time of a plan. */
+    void follow(FaultPlan plan) {
+        restNanos = isPaced ? plan.electionMillis() * 1_000_000 / 4 : REST_NANOS;
+    }
+
+    /** Returns the ID of the fault that was healed last, or 0. */
+    long lastEnded() {
+        return lastEnded;
     }
 
     @Nullable String leader() {
@@ -278,6 +289,7 @@ final class ClusterState {
     void faultEnded(long id, long nowNanos) {
         endedNanos.put(id, nowNanos);
         ended.add(id);
+        lastEnded = id;
         Set<String> away = away();
         Set<String> returned = awayBy.getOrDefault(id, Set.of());
         // Iterate over the members, because the set's order changes with every start of the JVM.

@@ -63,7 +63,7 @@ final class EventLoop {
                 yield null;
             }
             case Completion.Heard heard -> {
-                run.state.heard(heard, schedule.cues().contains(heard.cue()));
+                heard(heard);
                 yield null;
             }
             case Completion.Observation(List<NodeStatus> nodes) -> {
@@ -78,6 +78,12 @@ final class EventLoop {
      * which to call this method again.
      */
     long look() {
+        if (run.steering != null) {
+            boolean isOut = run.state.isRecovering() && faults.allowsWrites();
+            run.steering.look(
+                    faults.isRestarting(),
+                    isOut ? run.now() - run.state.recoveringSinceNanos() : 0);
+        }
         if (!observing && run.now() >= nextObserveNanos) {
             observing = true;
             nextObserveNanos = run.now() + observeEveryNanos();
@@ -90,6 +96,15 @@ final class EventLoop {
         return observing ? nextProgressNanos : Math.min(nextObserveNanos, nextProgressNanos);
     }
 
+    private void heard(Completion.Heard message) {
+        long termBefore = run.state.leaderTerm();
+        run.state.heard(message, schedule.cues().contains(message.cue()));
+        // With fast clocks, whole terms pass between two observations.
+        if (run.steering != null && run.state.leaderTerm() > termBefore) {
+            run.record.elected(run.now(), message.from(), message.term());
+        }
+    }
+
     private long observeEveryNanos() {
         if (run.plan.isPaced()) {
             long electionNanos = run.electionMillis() * 1_000_000;
@@ -99,7 +114,14 @@ final class EventLoop {
                     run.cluster.speed() > 1
                             ? 2 * electionNanos
                             : Math.min(2 * electionNanos, OBSERVE_EVERY_NANOS);
-            return run.cluster.hearsRaft() ? heardNanos : electionNanos / 3;
+            // A search measures the election, so it must not rely on the plan's guess.
+            long askedNanos =
+                    run.steering == null
+                            ? electionNanos / 3
+                            : Math.min(
+                                    electionNanos / 3,
+                                    2 * OBSERVE_SOON_NANOS * run.cluster.speed());
+            return run.cluster.hearsRaft() ? heardNanos : askedNanos;
         }
         return schedule.awaitsEvent() ? OBSERVE_SOON_NANOS : OBSERVE_EVERY_NANOS;
     }

@@ -1,6 +1,7 @@
 package raft.harness.run;
 
 import raft.harness.faults.Cue;
+import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
 
@@ -66,6 +67,16 @@ final class FaultSchedule {
         return wakeMillis * 1_000_000;
     }
 
+    /** Continues a finished plan with these faults. The run's time limit then counts from here. */
+    void append(FaultPlan next) {
+        int count = run.plan.faults().size();
+        run.plan = run.plan.followedBy(next, run.state.lastEnded());
+        run.state.follow(run.plan);
+        waiting.addAll(run.plan.faults().subList(count, run.plan.faults().size()));
+        long startMillis = waiting.isEmpty() ? 0 : waiting.getFirst().startMillis();
+        postponedMillis = Math.max(0, run.now() / 1_000_000 - startMillis);
+    }
+
     /** Returns the messages for which faults are waiting. */
     Set<Cue> cues() {
         return Stream.concat(armed.values().stream(), active.waits())
@@ -86,11 +97,11 @@ final class FaultSchedule {
     /** A paced plan waits for a leader or for writes, and would do so until the end of the run. */
     private void noticeStandstill() {
         if (run.state.isRecovering()
-                && run.now() - run.state.recoveringSinceNanos() >= run.options.finalPhaseNanos()
+                && run.now() - run.state.recoveringSinceNanos() >= run.stallNanos()
                 && run.state.hasWrittenInVain()
                 && active.unhealed().findAny().isEmpty()
                 && run.record.hadDataAt(run.now())) {
-            run.record.stuckNanos = run.options.finalPhaseNanos();
+            run.record.stuckNanos = run.stallNanos();
         }
     }
 
@@ -158,12 +169,11 @@ final class FaultSchedule {
         }
         long lateMillis = nowMillis - next.startMillis();
         boolean recovers = awaitsRecovery();
-        if (recovers
-                && run.now() - run.state.recoveringSinceNanos() >= run.options.finalPhaseNanos()) {
+        if (recovers && run.now() - run.state.recoveringSinceNanos() >= run.stallNanos()) {
             if (!run.state.hasWrittenInVain()) {
                 return;
             }
-            run.record.stuckNanos = run.options.finalPhaseNanos();
+            run.record.stuckNanos = run.stallNanos();
         }
         if (recovers
                 || (lateMillis < FIRST_WRITE_PATIENCE_MILLIS && awaitsFirstWrite(next))

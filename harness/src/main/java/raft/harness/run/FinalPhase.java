@@ -32,7 +32,7 @@ final class FinalPhase {
     }
 
     void run(Workload workload) throws InterruptedException {
-        long patienceNanos = run.options.finalPhaseNanos();
+        long patienceNanos = run.stallNanos();
         List<String> nodes = clients.serving();
         List<String> current = List.of();
         if (run.options.writesMarker()) {

@@ -1,5 +1,7 @@
 package raft.harness.run;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
@@ -47,6 +49,11 @@ public final class Interpreter {
         public Options(
                 long runNanos, int concurrency, long operationTimeoutNanos, long finalPhaseNanos) {
             this(runNanos, concurrency, operationTimeoutNanos, finalPhaseNanos, false);
+        }
+
+        Options with(long otherRunNanos, long otherTimeoutNanos) {
+            return new Options(
+                    otherRunNanos, concurrency, otherTimeoutNanos, finalPhaseNanos, writesMarker);
         }
     }
 
@@ -100,6 +107,7 @@ public final class Interpreter {
     private final ActiveFaults faults;
     private final FaultSchedule schedule;
     private final EventLoop loop;
+    private final @Nullable EpisodeSequence episodes;
 
     /**
      * @param stopRequested checked often; true ends the run early but keeps everything recorded so
@@ -115,10 +123,27 @@ public final class Interpreter {
             Observer observer,
             Consumer<String> progress,
             BooleanSupplier stopRequested) {
-        this.workload = workload;
+        this(cluster, workload, plan, options, history, observer, progress, stopRequested, null);
+    }
+
+    /**
+     * @param episodes what follows the plan, if a search steers the run
+     */
+    Interpreter(
+            Cluster cluster,
+            Workload workload,
+            FaultPlan plan,
+            Options options,
+            EventLog history,
+            Observer observer,
+            Consumer<String> progress,
+            BooleanSupplier stopRequested,
+            @Nullable EpisodeSequence episodes) {
+        this.episodes = episodes;
+        this.workload = episodes == null ? workload : episodes.workload;
         this.stopRequested = stopRequested;
-        run = new Run(cluster, plan, options, history);
-        clients = new Clients(run, workload);
+        run = new Run(cluster, plan, options, history, episodes == null ? null : episodes.steering);
+        clients = new Clients(run, this.workload);
         faults = new ActiveFaults(run);
         schedule = new FaultSchedule(run, faults);
         loop = new EventLoop(run, clients, schedule, faults, observer, progress);
@@ -162,11 +187,19 @@ public final class Interpreter {
             if (faults.awaitsMajority()) {
                 endNanos = Math.max(endNanos, run.now() + EventLoop.OBSERVE_EVERY_NANOS);
             }
-            if (run.now() >= endNanos
-                    || run.record.stuckNanos > 0
+            if (run.record.stuckNanos > 0
                     || run.record.crashNanos >= 0
-                    || schedule.isFinished()) {
+                    || (episodes != null && episodes.steering.isOver())) {
                 return;
+            }
+            boolean isCalm = episodes != null && episodes.isCalm();
+            if (run.now() >= endNanos || (schedule.isFinished() && !isCalm)) {
+                if (episodes == null
+                        || !schedule.isFinished()
+                        || !episodes.advance(run, schedule)) {
+                    return;
+                }
+                continue;
             }
             wakeNanos = Math.min(Math.min(wakeNanos, endNanos), loop.look());
             switch (workload.next(run.now(), clients.free())) {
@@ -191,6 +224,9 @@ public final class Interpreter {
         heal(fault -> fault.kind().family() != FaultKind.Family.MEMBERSHIP);
         faults.reopenUnprovenHeals();
         heal(fault -> true);
+        if (hurries()) {
+            return;
+        }
         run.cluster.healAll();
         clients.avoidRefusingNodes();
         run.record.healed(run.now());
@@ -198,7 +234,7 @@ public final class Interpreter {
 
     private void heal(Predicate<PlannedFault> which) throws InterruptedException {
         long deadlineNanos = run.now() + faults.patienceNanos();
-        while (faults.unhealed().anyMatch(which) && run.now() < deadlineNanos) {
+        while (faults.unhealed().anyMatch(which) && run.now() < deadlineNanos && !hurries()) {
             faults.healNow(which);
             loop.look();
             loop.take(Math.min(deadlineNanos, run.now() + EventLoop.OBSERVE_EVERY_NANOS));
@@ -212,12 +248,14 @@ public final class Interpreter {
     private void drain() throws InterruptedException {
         // A request may wait for a client program as long as for its answer.
         long answerNanos = clients.longestOperationNanos() * (run.options.writesMarker() ? 2 : 1);
-        // The clients of a paced plan may be very patient, and a search waits for a stopped run.
-        boolean hurries = run.plan.isPaced() && stopRequested.getAsBoolean();
-        long deadlineNanos =
-                run.now() + (hurries ? 0 : answerNanos) + 1_000_000_000L * run.cluster.speed();
-        while (clients.isAnyBusy() && run.now() < deadlineNanos) {
+        long deadlineNanos = run.now() + answerNanos + 1_000_000_000L * run.cluster.speed();
+        while (clients.isAnyBusy() && run.now() < deadlineNanos && !hurries()) {
             loop.take(deadlineNanos);
         }
+    }
+
+    /** The clients of a paced plan may be very patient, and a search waits for a stopped run. */
+    private boolean hurries() {
+        return run.plan.isPaced() && stopRequested.getAsBoolean();
     }
 }

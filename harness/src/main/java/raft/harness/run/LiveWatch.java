@@ -86,6 +86,10 @@ final class LiveWatch implements AutoCloseable {
         }
     }
 
+    boolean hasFoundViolation() {
+        return violationNanos != null;
+    }
+
     /** Returns whether a violation was found, a moment ago or earlier. */
     boolean hasShownViolation() {
         Long found = violationNanos;

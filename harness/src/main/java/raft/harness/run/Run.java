@@ -25,10 +25,13 @@ final class Run {
     static final long PATIENCE_ELECTIONS = 3;
 
     final Cluster cluster;
-    final FaultPlan plan;
-    final Interpreter.Options options;
+    final @Nullable Steering steering;
     final RunRecord record = new RunRecord();
     final ClusterState state;
+
+    // These two change with each episode of a steered run.
+    FaultPlan plan;
+    Interpreter.Options options;
 
     private final Interpreter.EventLog history;
     private final Chronicle chronicle = new Chronicle();
@@ -38,7 +41,9 @@ final class Run {
             Cluster cluster,
             FaultPlan plan,
             Interpreter.Options options,
-            Interpreter.EventLog history) {
+            Interpreter.EventLog history,
+            @Nullable Steering steering) {
+        this.steering = steering;
         this.cluster = cluster;
         this.plan = plan;
         this.options = options;
@@ -54,6 +59,11 @@ final class Run {
     /** Returns how long an election is taken to last. */
     long electionMillis() {
         return plan.isPaced() ? plan.electionMillis() : FaultPlan.USUAL_ELECTION_MILLIS;
+    }
+
+    /** Returns how long a cluster without faults may make no progress. */
+    long stallNanos() {
+        return Math.max(options.finalPhaseNanos(), steering == null ? 0 : steering.stallNanosMin());
     }
 
     void start() {

@@ -32,6 +32,8 @@ import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
+import raft.harness.judge.Outcome;
+import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.SavedFinding;
 import raft.harness.judge.StaleReads;
@@ -65,7 +67,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -96,6 +97,7 @@ public final class TestRun {
      * @param stopRequested returns true if the run should end early
      * @param searchGates the gates of a search that came before the run; they count for its verdict
      * @param secrets what the run must neither save nor print
+     * @param steering null unless the run belongs to a search
      */
     public record Control(
             Path root,
@@ -104,7 +106,8 @@ public final class TestRun {
             Consumer<HistoryEvent> events,
             BooleanSupplier stopRequested,
             List<Gate> searchGates,
-            Secrets secrets) {}
+            Secrets secrets,
+            @Nullable Steering steering) {}
 
     /** Settings, and the workload that was made from them. */
     private record Work(Settings settings, Workload workload) {
@@ -123,22 +126,17 @@ public final class TestRun {
     }
 
     private static final String SELF_TEST_FILE = "self-test.jsonl";
+    private static final String FAST_CLOCKS =
+            "the clocks ran fast, so a crash, a stall or a stale read counts only if it happens"
+                    + " again at true speed";
 
-    private static final Duration FINAL_PHASE = Duration.ofSeconds(30);
-
-    private static final long RECOVERY_ELECTIONS = 12;
-
-    /** However fast their clocks run, nodes get this much true time to recover. */
-    private static final long RECOVERY_TRUE_MILLIS = 3_000;
-
-    /** Replaced once if the cluster is slow. */
+    /** Replaced if the cluster is slow, and after a steered run. */
     private Work work;
 
     /** How long the cluster is taken to need for an election. */
     private long electionMillis = FaultPlan.USUAL_ELECTION_MILLIS;
 
-    /** See {@link Cluster#speed}. */
-    private int speed = 1;
+    private final @Nullable Steering steering;
 
     /**
      * Whether the nodes must make progress, because they are a Raft or a search has chosen the
@@ -203,6 +201,7 @@ public final class TestRun {
         this.events = control.events;
         this.stopRequested = control.stopRequested;
         this.searchGates = control.searchGates;
+        this.steering = control.steering;
     }
 
     /**
@@ -228,7 +227,7 @@ public final class TestRun {
                         Instant.now());
         TestRun run =
                 new TestRun(
-                        policy.has(Trait.IS_TRIAL)
+                        control.steering != null
                                 ? settings.withPlanFile(
                                         Path.of(ShortPath.of(folder.path().resolve("plan.json"))))
                                 : settings,
@@ -265,7 +264,7 @@ public final class TestRun {
     private void execute(ClusterStarter starter) throws InterruptedException {
         try (Cluster cluster = starter.start(folder.path(), progress)) {
             version = cluster.version();
-            speed = cluster.speed();
+
             if (!clientServesWorkload(cluster) || !hasPossibleFault(cluster)) {
                 return;
             }
@@ -283,6 +282,9 @@ public final class TestRun {
             mustProgress = plan.isPaced() && (!drawsPlan || cluster.hearsRaft());
             if (!clientIsRight(cluster)) {
                 return;
+            }
+            if (steering != null) {
+                steering.begin(cluster, work.settings.load());
             }
             try (HistoryWriter history = new HistoryWriter(folder.historyFile(), header(cluster));
                     var answers = new RawAnswers(folder.path())) {
@@ -318,7 +320,7 @@ public final class TestRun {
         if (offer == null || lack.isEmpty()) {
             return true;
         }
-        if (offer.lacksOnlyCas(work.workload) && !policy.has(Trait.IS_TRIAL)) {
+        if (offer.lacksOnlyCas(work.workload) && steering == null) {
             obstacle = new Gate("cas-succeeded", false, lack);
         } else {
             refusal = lack;
@@ -346,14 +348,16 @@ public final class TestRun {
         Settings adapted = work.settings.adaptedTo(pace);
         List<String> changes = adapted.changesSince(work.settings);
         if (!changes.isEmpty()) {
-            progress.accept(
-                    String.format(
-                            Locale.ROOT,
-                            "the first election took %.1f s and a write takes %.2f s, so the run"
-                                    + " uses %s",
-                            pace.electionMillis() / 1e3,
-                            pace.writeMillis() / 1e3,
-                            ShellWords.line(changes)));
+            if (steering == null) {
+                progress.accept(
+                        String.format(
+                                Locale.ROOT,
+                                "the first election took %.1f s and a write takes %.2f s, so the"
+                                    + " run uses %s",
+                                pace.electionMillis() / 1e3,
+                                pace.writeMillis() / 1e3,
+                                ShellWords.line(changes)));
+            }
             work = new Work(adapted);
             var _ = clientServesWorkload(cluster);
             folder.save("test.json", FileFormat.TEST, parameters());
@@ -369,13 +373,9 @@ public final class TestRun {
         Long faultMillis =
                 policy.has(Trait.MEASURES_PACE) ? work.settings.faultIntervalMillis() : null;
         long millis =
-                LongStream.of(
-                                FINAL_PHASE.toMillis(),
-                                faultMillis == null ? 0 : 3 * faultMillis,
-                                RECOVERY_ELECTIONS * plan.electionMillis(),
-                                RECOVERY_TRUE_MILLIS * speed)
-                        .max()
-                        .orElseThrow();
+                Math.max(
+                        FaultPlan.stallMillis(plan.electionMillis()),
+                        faultMillis == null ? 0 : 3 * faultMillis);
         return millis * 1_000_000;
     }
 
@@ -482,10 +482,10 @@ public final class TestRun {
         try (var nodes = new Witness(cluster, folder.path())) {
             witness = nodes;
             Model model = work.workload.profile().judge();
-            if (work.workload.profile().isJudgedLive() && speed == 1) {
+            if (work.workload.profile().isJudgedLive()) {
                 interpretAndCheck(cluster, history, answers, nodes, model);
             } else {
-                // Transactions can be checked only after the run, and a fast run ends soon anyway.
+                // Transactions can be checked only after the run.
                 interpret(cluster, history, answers, nodes, nodes::isBroken);
             }
         }
@@ -503,13 +503,18 @@ public final class TestRun {
             BooleanSupplier isOver =
                     () ->
                             nodes.isBroken()
-                                    || (policy.has(Trait.ENDS_AT_VIOLATION)
+                                    || (steering == null
+                                            && policy.has(Trait.ENDS_AT_VIOLATION)
                                             && watch.hasShownViolation());
             interpret(
                     cluster,
                     event -> {
                         history.append(event);
                         watch.accept(event);
+                        // Only the final reads tell a search whether a write is lost.
+                        if (steering != null && watch.hasFoundViolation()) {
+                            steering.sawWrongAnswer();
+                        }
                     },
                     answers,
                     nodes,
@@ -540,6 +545,10 @@ public final class TestRun {
                             waives(Promise.FRESH_READS) ? reads.next(event) : List.of(event),
                             history);
                 };
+        EpisodeSequence episodes =
+                steering == null
+                        ? null
+                        : new EpisodeSequence(steering, work.workload, work.settings);
         Interpreter interpreter =
                 new Interpreter(
                         cluster,
@@ -568,7 +577,8 @@ public final class TestRun {
                         () -> {
                             endedEarly = endedEarly || isOver.getAsBoolean();
                             return endedEarly || stopRequested.getAsBoolean();
-                        });
+                        },
+                        episodes);
         record = interpreter.record();
         secondsToFirstOperation = secondsSinceProcessStart();
         startMillis = cluster.utcMillis();
@@ -583,9 +593,30 @@ public final class TestRun {
             exits = cluster.exits();
             warnings = cluster.warnings();
             appendAll(reads.rest(), history);
+            if (episodes != null) {
+                takeOver(episodes, cluster);
+            }
         }
         if (stopRequested.getAsBoolean()) {
             fail("the run was interrupted; only the part recorded so far was judged");
+        }
+    }
+
+    /** Takes what a steered run has become. */
+    private void takeOver(EpisodeSequence episodes, Cluster cluster) throws IOException {
+        work = new Work(episodes.played(), work.workload);
+        plan = Objects.requireNonNull(work.settings.plan());
+        choice = work.settings.faults().choice();
+        folder.save("test.json", FileFormat.TEST, parameters());
+        if (episodes.steering.hadFastClocks()) {
+            warnings = Stream.concat(warnings.stream(), Stream.of(FAST_CLOCKS)).toList();
+            if (!cluster.whyNotFast().isEmpty()) {
+                judgments.addFirst(
+                        new Judgment(
+                                Outcome.ERROR,
+                                Rules.ROOM,
+                                "the clocks cannot run fast: " + cluster.whyNotFast()));
+            }
         }
     }
 
@@ -662,8 +693,8 @@ public final class TestRun {
         } catch (IOException e) {
             progress.accept("results.json could not be written: " + e.getMessage());
         }
-        // A search keeps a fast run only if it has failed.
-        if (speed == 1 || decision.verdict().isViolation()) {
+        // A search deletes most runs that have not failed.
+        if (steering == null || decision.verdict().isViolation()) {
             writePage();
         }
         return results;
@@ -734,6 +765,9 @@ public final class TestRun {
         judges.addAll(policy.judges());
         if (mustProgress && !judges.contains(Judges.PROGRESS)) {
             judges.add(Judges.PROGRESS);
+        }
+        if (waives(Promise.PROGRESS)) {
+            judges.replaceAll(Judges::withoutLiveness);
         }
         judges.add(Judges.ofGates(gates));
         return judges;

@@ -3,6 +3,7 @@ package raft.harness.storms;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
+import raft.harness.faults.PlannedFault;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
@@ -17,14 +18,15 @@ import java.util.LongSummaryStatistics;
  *
  * @param rule the name of the broken rule
  * @param run the run that shows it
- * @param failedCount how many of {@code runCount} runs of the same plan have shown it
+ * @param failedCount how many of {@code runCount} runs of the same plan have shown it on a new
+ *     cluster. If none has, the runs played only the last faults
  * @param rounds how often that plan repeats the same faults
  */
 public record Finding(
         Kind kind,
         String rule,
         String words,
-        Tried run,
+        RunResult run,
         int failedCount,
         int runCount,
         int rounds) {
@@ -52,15 +54,15 @@ public record Finding(
         }
     }
 
-    private Finding(Kind kind, String rule, String words, Tried run) {
-        this(kind, rule, words, run, 1, 1, 1);
+    private Finding(Kind kind, String rule, String words, RunResult run) {
+        this(kind, rule, words, run, 0, 0, 1);
     }
 
     private static final List<Rule> OF_PROCESSES =
             List.of(Rules.CRASH, Rules.PROGRAM, Rules.LOG_LINE);
 
     /** Returns null if the run has no violation. A broken rule is the cause of what follows it. */
-    static @Nullable Finding of(Tried run) {
+    static @Nullable Finding of(RunResult run) {
         if (run.outcome() != Outcome.VIOLATION) {
             return null;
         }
@@ -104,13 +106,43 @@ public record Finding(
         return new Finding(kind, rule, words, run, failed, all, roundCount);
     }
 
+    /** Returns whether it counts without a second try at true speed. */
+    boolean isCertain() {
+        return kind.countsAtAnySpeed || run.topSpeed() == 1;
+    }
+
+    /** Returns the episodes of its run up to the one in which it showed. */
+    List<List<PlannedFault>> episodes() throws IOException {
+        LongSummaryStatistics times = millis();
+        List<List<PlannedFault>> all = PlanParts.episodes(run.scenario().plan());
+        if (times.getCount() == 0 || all.isEmpty()) {
+            return all;
+        }
+        // A write is lost soon after its answer, although only a much later read may show that.
+        int count = begunBy(times.getMax(), all);
+        if (kind == Kind.LOST_WRITE) {
+            count = Math.min(count, begunBy(times.getMin(), all) + 2);
+        }
+        return all.subList(0, Math.max(1, count));
+    }
+
+    private int begunBy(long millis, List<List<PlannedFault>> episodes) {
+        long lastId =
+                run.results().faults().stream()
+                        .filter(fault -> fault.askedMillis() <= millis)
+                        .mapToLong(Results.FaultResult::id)
+                        .max()
+                        .orElse(0);
+        return (int) episodes.stream().filter(one -> one.getFirst().id() <= lastId).count();
+    }
+
     /** Returns the command that repeats the run at true speed. */
     public String repeat() {
         return run.results().repeat();
     }
 
     /** Returns the times of the run at which it showed; they are empty if they are unknown. */
-    LongSummaryStatistics millis() throws IOException {
+    private LongSummaryStatistics millis() throws IOException {
         Results results = run.results();
         LongSummaryStatistics times = new LongSummaryStatistics();
         List<Long> involved = results.counterexampleEvents();

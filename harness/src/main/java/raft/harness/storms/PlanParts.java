@@ -12,11 +12,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongUnaryOperator;
 
 /** Takes a chain of faults apart, and joins the parts again. */
 final class PlanParts {
+    /** A short plan is repeated until it has about this many faults. */
+    private static final int FAULTS_PER_RUN = 20;
+
+    private static final int ROUNDS_MAX = 6;
+
     private PlanParts() {}
+
+    static <T> List<T> last(List<T> parts, int count) {
+        return parts.subList(Math.max(0, parts.size() - count), parts.size());
+    }
+
+    /** Like {@link #only}, for some parts of a plan. */
+    static FaultPlan joined(FaultPlan plan, List<List<PlannedFault>> parts) {
+        return only(plan, parts.stream().flatMap(List::stream).toList());
+    }
+
+    /** Returns how often one cluster should play a plan, because a run may pass by chance. */
+    static int rounds(FaultPlan plan) {
+        return Math.clamp(FAULTS_PER_RUN / plan.faults().size(), 1, ROUNDS_MAX);
+    }
 
     /** Returns the faults from each rest to the next. */
     static List<List<PlannedFault>> episodes(FaultPlan plan) {
@@ -49,7 +67,7 @@ final class PlanParts {
                     fault.on(
                             bridged(fault.trigger(), fault.id(), gone),
                             bridged(fault.until(), fault.id(), gone));
-            faults.add(renumbered(joined, id -> ids.getOrDefault(id, id)));
+            faults.add(joined.renumbered(id -> ids.getOrDefault(id, id)));
         }
         return plan.with(faults);
     }
@@ -81,19 +99,11 @@ final class PlanParts {
 
     /** Plays a plan of {@link #only} several times, with a rest between. */
     static FaultPlan repeated(FaultPlan plan, int count) {
-        List<PlannedFault> faults = new ArrayList<>(plan.faults());
+        FaultPlan all = plan;
         for (int round = 1; round < count; round++) {
-            long offset = faults.size();
-            Trigger rest = new Trigger.OfFault(offset, Trigger.Stage.RECOVERED);
-            for (PlannedFault fault : plan.faults()) {
-                PlannedFault again = renumbered(fault, id -> id + offset);
-                faults.add(
-                        Trigger.awaited(again.trigger()) == null
-                                ? again.on(Trigger.awaiting(again.trigger(), rest), again.until())
-                                : again);
-            }
+            all = all.followedBy(plan, all.faults().size());
         }
-        return plan.with(faults);
+        return all;
     }
 
     /**
@@ -124,25 +134,5 @@ final class PlanParts {
                 plan.faults().stream()
                         .map(fault -> fault.at(millis, millis + fault.durationMillis()))
                         .toList());
-    }
-
-    private static PlannedFault renumbered(PlannedFault fault, LongUnaryOperator ids) {
-        return new PlannedFault(
-                ids.applyAsLong(fault.id()),
-                fault.kind(),
-                fault.target(),
-                renumbered(fault.trigger(), ids),
-                fault.startMillis(),
-                renumbered(fault.until(), ids),
-                fault.endMillis(),
-                fault.order(),
-                fault.parameters());
-    }
-
-    private static Trigger renumbered(Trigger trigger, LongUnaryOperator ids) {
-        Trigger.OfFault other = Trigger.awaited(trigger);
-        return other == null
-                ? trigger
-                : Trigger.renumbered(trigger, ids.applyAsLong(other.id()) - other.id());
     }
 }

@@ -20,29 +20,28 @@ public record SearchVerdict(Outcome outcome, String caveat) {
     private static final String MORE_TIME =
             "give it more time (sim run --budget, test --search, nightly --time-limit)";
 
-    static SearchVerdict of(StormSearch.Totals totals) {
-        if (!totals.findings().isEmpty()) {
-            return new SearchVerdict(Outcome.VIOLATION, "");
-        }
-        if (totals.completeCount() == 0) {
+    /** Judges a search without a finding. */
+    static SearchVerdict of(
+            SearchOptions options, boolean hasCompleteStorm, boolean sawLeader, long leaderCount) {
+        if (!hasCompleteStorm) {
             return new SearchVerdict(
                     Outcome.INSUFFICIENT_EVIDENCE,
                     "no storm of the search came to its end; " + MORE_TIME);
         }
-        if (totals.leaderCount() >= LEADER_CHANGES_MIN) {
+        if (leaderCount >= LEADER_CHANGES_MIN) {
             return new SearchVerdict(Outcome.VALID, "");
         }
-        if (totals.asked().sizes().getLast().size() < NODES_MIN) {
+        if (options.sizes().getLast().size() < NODES_MIN) {
             return uncounted("fewer than three nodes cannot replace a leader");
         }
-        if (!totals.sawLeader()) {
+        if (!sawLeader) {
             return uncounted("the lab cannot see which node leads");
         }
         String tooFew =
                 "the search saw fewer than "
                         + LEADER_CHANGES_MIN
                         + " changes of leader, so it proves little; ";
-        return totals.asked().hasCount()
+        return options.hasCount()
                 ? new SearchVerdict(Outcome.VALID, tooFew + "raise --count")
                 : new SearchVerdict(Outcome.INSUFFICIENT_EVIDENCE, tooFew + MORE_TIME);
     }

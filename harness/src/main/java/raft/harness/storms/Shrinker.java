@@ -1,123 +1,89 @@
 package raft.harness.storms;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
-import raft.harness.report.Results;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
- * Looks for few faults that show a finding again. A run in real time may pass by chance, so each
- * candidate is played several times on its cluster.
+ * Looks for few faults that show a finding again on a new cluster, within a time limit. It tries
+ * the last episodes, then removes episodes and single faults as in delta debugging. The last third
+ * of its time counts how often the result fails.
  */
 final class Shrinker {
     private static final int COUNTED_RUNS = 5;
 
-    /** A candidate is repeated until it has about this many faults. */
-    private static final int FAULTS_PER_RUN = 20;
+    /** A run of the candidate with this index, and the finding if the run has shown it. */
+    private record Attempt(int index, @Nullable Finding shown) {}
 
-    private static final int ROUNDS_MAX = 6;
-
-    private final Trials trials;
+    private final RunPool pool;
     private final int width;
-    private final Trial original;
-    private final BooleanSupplier stopped;
-    private Finding finding;
+    private final StormSearch.Observer observer;
+    private final Finding original;
+    private final Deadline end;
+    private final Deadline reducingEnd;
 
     /** The smallest part of the original plan that has shown the finding. */
     private List<List<PlannedFault>> units;
 
-    private final boolean knowsTime;
-    private long endNanos;
+    private @Nullable Finding reproduced;
+    private int runCount;
 
     /**
      * @param width how many fast clusters the machine can run at a time
      */
-    Shrinker(Finding finding, Trials trials, int width, BooleanSupplier stopped)
+    Shrinker(Finding finding, RunPool pool, int width, Duration time, StormSearch.Observer observer)
             throws IOException {
-        this.finding = finding;
-        this.trials = trials;
+        this.original = finding;
+        this.pool = pool;
         this.width = width;
-        this.stopped = stopped;
-        this.original = finding.run().trial();
-        LongSummaryStatistics times = finding.millis();
-        List<List<PlannedFault>> episodes = PlanParts.episodes(original.plan());
-        this.knowsTime = times.getCount() > 0;
-        // A write is lost soon after its answer, although only the final reads may show that.
-        int count = begunBy(knowsTime ? times.getMax() : Long.MAX_VALUE, episodes);
-        if (knowsTime && finding.kind() == Finding.Kind.LOST_WRITE && count == episodes.size()) {
-            count = Math.min(count, begunBy(times.getMin(), episodes) + 1);
-        }
-        this.units = episodes.subList(0, Math.max(1, count));
-    }
-
-    private int begunBy(long millis, List<List<PlannedFault>> episodes) {
-        long lastId =
-                finding.run().results().faults().stream()
-                        .filter(fault -> fault.askedMillis() <= millis)
-                        .mapToLong(Results.FaultResult::id)
-                        .max()
-                        .orElse(0);
-        return (int) episodes.stream().filter(one -> one.getFirst().id() <= lastId).count();
-    }
-
-    /**
-     * Returns the trial of the last episodes before the finding, or of all if its time is unknown.
-     */
-    Trial suspects(int episodeCount) {
-        return repeated(knowsTime ? last(episodeCount) : units);
+        this.observer = observer;
+        this.units = finding.episodes();
+        this.end = Deadline.after(time);
+        this.reducingEnd = Deadline.after(time.multipliedBy(2).dividedBy(3));
     }
 
     /** Returns the finding with its smallest plan, and with how often that plan fails. */
-    Finding smallest(Duration time) throws IOException, InterruptedException {
-        reduce(time);
+    Finding smallest() throws IOException, InterruptedException {
+        var _ = adopt(Stream.of(1, 2, 3, 5, 8).map(count -> PlanParts.last(units, count)).toList());
+        removeChunks();
+        units = units.stream().flatMap(List::stream).map(List::of).toList();
+        removeChunks();
         Finding once = counted(1);
-        int rounds = rounds(plan(units));
+        int rounds = PlanParts.rounds(plan(units));
         Finding more =
-                2 * once.failedCount() > COUNTED_RUNS || rounds == 1 ? once : counted(rounds);
+                2 * once.failedCount() > once.runCount() || rounds == 1 ? once : counted(rounds);
         Finding best = more.failedCount() > once.failedCount() ? more : once;
         if (best.failedCount() > 0) {
             return best;
         }
-        // Only the run that was found, or adopted last, has failed.
-        return finding.run().trial().equals(repeated(units))
-                ? finding.seenIn(1, 1 + more.runCount(), rounds)
-                : finding;
+        return reproduced == null
+                ? original.seenIn(0, runCount, 1)
+                : reproduced.seenIn(1, 1 + more.runCount(), rounds);
     }
 
     private Finding counted(int rounds) throws IOException, InterruptedException {
-        Trial trial = original.with(PlanParts.repeated(plan(units), rounds));
-        List<Tried> all =
-                trials.all(
-                        Collections.nCopies(stopped.getAsBoolean() ? 0 : COUNTED_RUNS, trial),
-                        width,
-                        _ -> stopped.getAsBoolean());
-        List<Tried> failed = all.stream().filter(this::shows).toList();
-        Finding shown = failed.isEmpty() ? null : Finding.of(failed.getFirst());
-        return Objects.requireNonNullElse(shown, finding).seenIn(failed.size(), all.size(), rounds);
-    }
-
-    private void reduce(Duration time) throws IOException, InterruptedException {
-
-        endNanos = System.nanoTime() + time.toNanos();
-        if (knowsTime) {
-            var _ = adopt(List.of(last(1), last(2), last(3), last(5), last(8)));
-        }
-        removeChunks();
-        units = units.stream().flatMap(List::stream).map(List::of).toList();
-        removeChunks();
+        List<Attempt> all =
+                attempt(
+                        Collections.nCopies(COUNTED_RUNS, PlanParts.repeated(plan(units), rounds)),
+                        end,
+                        false);
+        List<Finding> failed = all.stream().map(Attempt::shown).filter(Objects::nonNull).toList();
+        return (failed.isEmpty() ? original : failed.getFirst())
+                .seenIn(failed.size(), all.size(), rounds);
     }
 
     private void removeChunks() throws IOException, InterruptedException {
         int size = units.size() / 2;
-        while (size >= 1 && hasTime()) {
+        while (size >= 1 && hasTime(reducingEnd)) {
             List<List<List<PlannedFault>>> candidates = new ArrayList<>();
             for (int from = 0; from < units.size(); from += size) {
                 List<List<PlannedFault>> rest = new ArrayList<>(units);
@@ -133,43 +99,62 @@ final class Shrinker {
             throws IOException, InterruptedException {
         List<List<List<PlannedFault>>> smaller =
                 all.stream().distinct().filter(part -> part.size() < units.size()).toList();
-        List<Trial> candidates = smaller.stream().map(this::repeated).toList();
-        if (!hasTime()) {
-            return false;
-        }
-        for (Tried tried : trials.all(candidates, width, one -> shows(one) || !hasTime())) {
-            Finding shown = Finding.of(tried);
-            if (shown != null && finding.isSame(shown)) {
-                units = smaller.get(candidates.indexOf(tried.trial()));
-                finding = shown;
+        List<FaultPlan> plans =
+                smaller.stream()
+                        .map(this::plan)
+                        .map(plan -> PlanParts.repeated(plan, PlanParts.rounds(plan)))
+                        .toList();
+        for (Attempt one : attempt(plans, reducingEnd, true)) {
+            if (one.shown != null) {
+                units = smaller.get(one.index);
+                reproduced = one.shown;
                 return true;
             }
         }
         return false;
     }
 
-    private boolean hasTime() {
-        return System.nanoTime() - endNanos < 0 && !stopped.getAsBoolean();
+    /** Runs plans side by side. Returns the runs that came to their end in time. */
+    private List<Attempt> attempt(List<FaultPlan> plans, Deadline deadline, boolean oneIsEnough)
+            throws IOException, InterruptedException {
+        List<Attempt> ended = new ArrayList<>();
+        int startedCount = 0;
+        while (ended.size() < plans.size()
+                && hasTime(deadline)
+                && !(oneIsEnough && ended.stream().anyMatch(one -> one.shown != null))) {
+            if (startedCount < plans.size() && startedCount - ended.size() < width) {
+                int index = startedCount++;
+                var _ =
+                        pool.replay(
+                                original.run().scenario().with(plans.get(index)),
+                                original.run().waived(),
+                                false,
+                                run -> {
+                                    Finding shown = Finding.of(run);
+                                    ended.add(
+                                            new Attempt(
+                                                    index, original.isSame(shown) ? shown : null));
+                                });
+            }
+            observer.progress(
+                    "shrinking: %d faults after %d runs, at most %d s left"
+                            .formatted(
+                                    units.stream().mapToInt(List::size).sum(),
+                                    runCount + ended.size(),
+                                    Math.round(end.secondsLeft())));
+            pool.poll();
+        }
+        List<Attempt> inTime = List.copyOf(ended);
+        runCount += inTime.size();
+        pool.abortAll();
+        return inTime;
     }
 
-    private boolean shows(Tried tried) {
-        return finding.isSame(Finding.of(tried));
-    }
-
-    private List<List<PlannedFault>> last(int count) {
-        return units.subList(Math.max(0, units.size() - count), units.size());
+    private boolean hasTime(Deadline deadline) {
+        return !deadline.hasPassed() && !observer.isStopped();
     }
 
     private FaultPlan plan(List<List<PlannedFault>> part) {
-        return PlanParts.only(original.plan(), part.stream().flatMap(List::stream).toList());
-    }
-
-    private Trial repeated(List<List<PlannedFault>> part) {
-        FaultPlan plan = plan(part);
-        return original.with(PlanParts.repeated(plan, rounds(plan)));
-    }
-
-    private static int rounds(FaultPlan plan) {
-        return Math.clamp(FAULTS_PER_RUN / plan.faults().size(), 1, ROUNDS_MAX);
+        return PlanParts.joined(original.run().scenario().plan(), part);
     }
 }

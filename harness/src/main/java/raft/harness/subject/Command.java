@@ -1,7 +1,9 @@
 package raft.harness.subject;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.cluster.Cluster;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.compose.ComposedSystem;
 import raft.harness.docker.DockerCluster;
 import raft.harness.docker.engine.DockerOptions;
@@ -14,7 +16,9 @@ import raft.harness.netns.LocalHosts;
 import raft.harness.netns.LocalNode;
 import raft.harness.netns.Workplace;
 import raft.harness.plan.Policy;
+import raft.harness.program.ClientCompiler;
 import raft.harness.program.ClientSystem;
+import raft.harness.program.Program;
 import raft.harness.program.UserClient;
 
 import java.io.IOException;
@@ -45,6 +49,7 @@ final class Command implements Subject {
     private final Path workingFolder;
     private final Installation lab;
     private final ConfigFiles files;
+    private @Nullable Program compiledClient;
 
     Command(Choice choice, String command, Installation lab) throws IOException {
         this.choice = choice;
@@ -69,7 +74,7 @@ final class Command implements Subject {
         this.port = given;
         this.files = ConfigFiles.namedIn(options(), workingFolder);
         // These show mistakes before anything starts.
-        var _ = client();
+        var _ = client(choice.client().find("--run", lab));
         var _ = Names.find(List.of(workingFolder));
         var _ = localNodes(List.of("n1"));
     }
@@ -83,8 +88,15 @@ final class Command implements Subject {
         return Stream.concat(options(), files.texts());
     }
 
-    private UserClient client() throws IOException {
-        return new UserClient(choice.client().find("--run", lab), choice.client().leader(), true);
+    private UserClient client(Program program) throws IOException {
+        return new UserClient(program, choice.client().leader(), true);
+    }
+
+    private synchronized Program compiledClient() throws IOException {
+        if (compiledClient == null) {
+            compiledClient = ClientCompiler.compiled(choice.client().find("--run", lab));
+        }
+        return compiledClient;
     }
 
     private List<LocalNode> localNodes(List<String> names) {
@@ -162,7 +174,7 @@ final class Command implements Subject {
 
     @Override
     public Cluster start(Setup setup) throws IOException {
-        UserClient user = client();
+        UserClient user = client(compiledClient());
         user.record(setup.folder(), setup.functions(), setup.progress());
         user.shareSecrets(setup.secrets());
         List<LocalNode> nodes = localNodes(setup.members());
@@ -173,7 +185,7 @@ final class Command implements Subject {
                         : Forwarding.Mode.LOOPBACK;
         long startupMillis =
                 Math.min(
-                        setup.haste().startupMillis(),
+                        setup.startupMillisMax(),
                         choice.nodes().startup() == null
                                 ? STARTUP_MILLIS
                                 : choice.nodes().startupMillis());
@@ -193,12 +205,12 @@ final class Command implements Subject {
             return DockerCluster.start(
                     DockerOptions.ofSystem(setup.runId(), nodes.size(), services)
                             .withStartupTimeout(startupMillis),
-                    Wiretaps.equipment(choice, setup, user, workingFolder, Tempo.TRUE),
+                    Wiretaps.equipment(choice, setup, user, workingFolder, ScaledClock.TRUE),
                     mode,
                     setup.folder(),
                     setup.progress());
         }
-        Tempo tempo = Tempo.of(setup.haste().speed());
+        ScaledClock clock = setup.clock();
         String data = choice.nodes().data();
         LocalHosts hosts =
                 new LocalHosts(
@@ -213,7 +225,7 @@ final class Command implements Subject {
                     lab.folder().resolve("docker/faults"),
                     FaultTools.find(setup.progress()),
                     setup.needs(),
-                    tempo,
+                    clock,
                     setup.progress());
             user.runInside(hosts.launcher());
             return LocalCluster.start(
@@ -221,7 +233,7 @@ final class Command implements Subject {
                     new ClientSystem(system(), user),
                     mode,
                     startupMillis,
-                    Wiretaps.equipment(choice, setup, user, workingFolder, tempo),
+                    Wiretaps.equipment(choice, setup, user, workingFolder, clock),
                     setup.progress());
         } catch (IOException | RuntimeException e) {
             hosts.close();

@@ -1,7 +1,7 @@
 package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.compose.ComposedSystem;
 import raft.harness.docker.DockerCluster;
 import raft.harness.docker.engine.RunningCluster;
@@ -67,7 +67,7 @@ final class Composed extends InContainers {
         user.shareSecrets(setup.secrets());
         return DockerCluster.start(
                 options(services, setup),
-                Wiretaps.equipment(choice(), setup, user, project, Tempo.TRUE),
+                Wiretaps.equipment(choice(), setup, user, project, ScaledClock.TRUE),
                 null,
                 setup.folder(),
                 setup.progress());

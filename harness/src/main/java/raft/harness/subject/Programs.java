@@ -4,7 +4,6 @@ import raft.harness.bin.ProgramClusters;
 import raft.harness.bin.ProgramRuns;
 import raft.harness.bin.ProgramSettings;
 import raft.harness.cluster.Cluster;
-import raft.harness.cluster.Tempo;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.plan.Chapter;
 import raft.harness.plan.Policy;
@@ -125,7 +124,7 @@ public final class Programs implements Subject {
                         Chapter.of(simulated),
                         true),
                 setup.needs(),
-                Tempo.of(setup.haste().speed()),
+                setup.clock(),
                 setup.progress());
     }
 

@@ -1,8 +1,8 @@
 package raft.harness.subject;
 
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.files.Secrets;
-import raft.harness.plan.Haste;
 import raft.harness.plan.SimOptions;
 
 import java.nio.file.Path;
@@ -21,7 +21,8 @@ import java.util.function.Consumer;
  * @param environment more variables for nodes in containers
  * @param folder the run's folder
  * @param progress receives sentences for the user
- * @param haste only for nodes of this machine
+ * @param clock only nodes of this machine can follow an adjustable one
+ * @param startupMillisMax shortens the true time that such nodes get for a start
  * @param secrets the start adds those that it learns; the caller scrubs the folder at the end
  */
 public record Setup(
@@ -35,5 +36,24 @@ public record Setup(
         Map<String, String> environment,
         Path folder,
         Consumer<String> progress,
-        Haste haste,
-        Secrets secrets) {}
+        ScaledClock clock,
+        long startupMillisMax,
+        Secrets secrets) {
+    /** Returns this set-up for a cluster of a search. */
+    public Setup with(Needs otherNeeds, ScaledClock otherClock, long otherStartupMillis) {
+        return new Setup(
+                runId,
+                members,
+                spareCount,
+                simulation,
+                killsAll,
+                functions,
+                otherNeeds,
+                environment,
+                folder,
+                progress,
+                otherClock,
+                otherStartupMillis,
+                secrets);
+    }
+}

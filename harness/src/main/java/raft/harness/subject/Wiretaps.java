@@ -1,6 +1,6 @@
 package raft.harness.subject;
 
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.decode.Decoders;
 import raft.harness.host.Eavesdropper;
 import raft.harness.host.Equipment;
@@ -23,11 +23,11 @@ final class Wiretaps {
      * @param project the folder with the project's names and .proto files
      */
     static Equipment equipment(
-            Choice choice, Setup setup, UserClient user, Path project, Tempo tempo)
+            Choice choice, Setup setup, UserClient user, Path project, ScaledClock clock)
             throws IOException {
         Equipment plain = choice.nodes().equipment(setup);
         if (System.getProperty(SWITCH, "").equals("off")) {
-            return plain.with(Eavesdropper.NONE, tempo);
+            return plain.with(Eavesdropper.NONE, clock);
         }
         return plain.with(
                 new Wiretap(
@@ -35,7 +35,7 @@ final class Wiretaps {
                         new Decoders(List.of(project), user.decoder(), setup.secrets().tokens()),
                         setup.folder(),
                         user::isToldRoles,
-                        tempo),
-                tempo);
+                        clock),
+                clock);
     }
 }

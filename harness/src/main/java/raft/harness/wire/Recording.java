@@ -65,6 +65,10 @@ final class Recording implements Closeable {
         return line;
     }
 
+    boolean isNearlyFull() {
+        return allChars > FILE_CHARS_MAX * 3 / 4;
+    }
+
     private void writeFirst() {
         Line line = waiting.removeFirst();
         waitingChars -= line.text.length();

@@ -3,7 +3,7 @@ package raft.harness.wire;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultOutcome;
@@ -45,7 +45,7 @@ final class Relay implements Source, Carrier {
     private final Network network;
     private final Transcript transcript;
     private final RaftMessages messages;
-    private final Tempo tempo;
+    private final ScaledClock clock;
     private final Transit transit = new Transit(new SplittableRandom());
     private final Deque<byte[]> unread = new ArrayDeque<>();
     private final Deque<Runnable> atMarks = new ArrayDeque<>();
@@ -63,6 +63,7 @@ final class Relay implements Source, Carrier {
     private long stillUntilNanos;
     private long wakeNanos = Long.MAX_VALUE;
     private boolean reads = true;
+    private long dataPacketCount;
 
     /**
      * @param nodes by their addresses
@@ -73,17 +74,18 @@ final class Relay implements Source, Carrier {
             Network network,
             Transcript transcript,
             RaftMessages messages,
-            Tempo tempo) {
+            ScaledClock clock) {
         this.pipes = new RelayPipes(program);
         this.nodes = nodes;
         this.network = network;
         this.transcript = transcript;
         this.messages = messages;
-        this.tempo = tempo;
+        this.clock = clock;
     }
 
     void start() {
         timer.start();
+        clock.follow(_ -> LockSupport.unpark(timer));
         Thread.ofPlatform().daemon().name("wire").start(this::read);
     }
 
@@ -110,12 +112,12 @@ final class Relay implements Source, Carrier {
         while (!isClosed) {
             long leftNanos;
             synchronized (messages) {
-                isStill &= tempo.nanoTime() < stillUntilNanos;
+                isStill &= clock.nanoTime() < stillUntilNanos;
                 advance();
                 leftNanos =
-                        wakeNanos == Long.MAX_VALUE ? Long.MAX_VALUE : wakeNanos - tempo.nanoTime();
+                        wakeNanos == Long.MAX_VALUE ? Long.MAX_VALUE : wakeNanos - clock.nanoTime();
             }
-            LockSupport.parkNanos(tempo.trueNanos(leftNanos));
+            LockSupport.parkNanos(clock.trueNanos(leftNanos));
         }
     }
 
@@ -124,18 +126,18 @@ final class Relay implements Source, Carrier {
             return;
         }
         if (!isStill && stopped != null) {
-            transit.send(stopped, tempo.nanoTime());
+            transit.send(stopped, clock.nanoTime());
             stopped = null;
         }
-        transcript.nowNanos = tempo.utcNanos();
+        transcript.nowNanos = clock.utcNanos();
         if (!isStill) {
-            var _ = transit.deliverDue(tempo.nanoTime());
+            var _ = transit.deliverDue(clock.nanoTime());
         }
         while (!isStill && !unread.isEmpty()) {
             take(unread.removeFirst());
         }
         long before = wakeNanos;
-        wakeNanos = isStill ? stillUntilNanos : transit.deliverDue(tempo.nanoTime());
+        wakeNanos = isStill ? stillUntilNanos : transit.deliverDue(clock.nanoTime());
         if (wakeNanos < before) {
             LockSupport.unpark(timer);
         }
@@ -157,6 +159,7 @@ final class Relay implements Source, Carrier {
                 packet.isWhole()
                         && !packet.isFragment()
                         && packet.destination() == RelayPipes.receiver(frame);
+        dataPacketCount += isReadable && packet.dataLength() > 0 ? 1 : 0;
         Runnable onArrival = isReadable ? guarded(from, to, packet) : () -> {};
         List<Said> said = transcript.takeFresh();
         Link link = new Link(from.name(), to.name());
@@ -176,8 +179,12 @@ final class Relay implements Source, Carrier {
         if (tellCues(said)) {
             stopped = parcel;
         } else {
-            transit.send(parcel, tempo.nanoTime());
+            transit.send(parcel, clock.nanoTime());
         }
+    }
+
+    long dataPacketCount() {
+        return dataPacketCount;
     }
 
     private Runnable guarded(ObservedNode from, ObservedNode to, Packet packet) {
@@ -196,7 +203,7 @@ final class Relay implements Source, Carrier {
         for (Said said : run == null || !messages.showsLeaders() ? List.<Said>of() : all) {
             for (Completion.Heard heard : said.heard(awaited)) {
                 isStill = true;
-                stillUntilNanos = tempo.nanoTime() + STILL_NANOS_MAX * tempo.speed();
+                stillUntilNanos = clock.nanoTime() + STILL_NANOS_MAX * clock.speed();
                 meetsFault |= heard.cue().meetsFault();
                 if (run != null) {
                     run.accept(heard);
@@ -229,10 +236,10 @@ final class Relay implements Source, Carrier {
         synchronized (messages) {
             String words;
             if (injects) {
-                transit.inject(fault, tempo.nanoTime());
+                transit.inject(fault, clock.nanoTime());
                 words = "all packets pass through the lab, which now applies " + fault.action();
             } else {
-                LinkFaults.Effect effect = transit.heal(fault, tempo.nanoTime());
+                LinkFaults.Effect effect = transit.heal(fault, clock.nanoTime());
                 words =
                         effect == null
                                 ? "the links had been healed before"
@@ -242,7 +249,7 @@ final class Relay implements Source, Carrier {
             // The run may answer this with another fault, which must leave no gap.
             if (listener != null) {
                 isStill = true;
-                stillUntilNanos = tempo.nanoTime() + STILL_NANOS_MAX * tempo.speed();
+                stillUntilNanos = clock.nanoTime() + STILL_NANOS_MAX * clock.speed();
             }
             advance();
             return Findings.of(FaultOutcome.Status.INSTALLED, words);
@@ -254,7 +261,7 @@ final class Relay implements Source, Carrier {
         synchronized (messages) {
             listener = null;
             isStill = false;
-            transit.healAll(tempo.nanoTime());
+            transit.healAll(clock.nanoTime());
             advance();
         }
     }

@@ -3,8 +3,9 @@ package raft.harness.wire;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.LogWindow;
+import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.cluster.Transition;
 import raft.harness.decode.Decoders;
 import raft.harness.faults.FaultAction;
@@ -42,7 +43,7 @@ public final class Wiretap implements Eavesdropper {
     private final Network network;
     private final Taps taps;
     private volatile Source source;
-    private final Tempo tempo;
+    private final ScaledClock clock;
     private final BooleanSupplier isToldRoles;
     private final Map<String, ObservedNode> nodes = new TreeMap<>();
 
@@ -57,7 +58,7 @@ public final class Wiretap implements Eavesdropper {
             Decoders decoders,
             Path runFolder,
             BooleanSupplier isToldRoles,
-            Tempo tempo)
+            ScaledClock clock)
             throws IOException {
         this.messages = new RaftMessages(names, false);
         this.recording = new Recording(runFolder);
@@ -65,7 +66,7 @@ public final class Wiretap implements Eavesdropper {
         this.network = new Network(decoders, transcript);
         this.taps = new Taps(new Capture(network, transcript), messages::ended, messages);
         this.source = taps;
-        this.tempo = tempo;
+        this.clock = clock;
         this.isToldRoles = isToldRoles;
     }
 
@@ -75,7 +76,7 @@ public final class Wiretap implements Eavesdropper {
         for (String name : new TreeMap<>(addresses).keySet()) {
             ObservedNode node = new ObservedNode(name, nodes.size(), new RaftRules());
             nodes.put(name, node);
-            node.started(tempo.utcMillis());
+            node.started(clock.utcMillis());
             network.flushed(node);
         }
     }
@@ -87,7 +88,7 @@ public final class Wiretap implements Eavesdropper {
         nodes.forEach(
                 (name, node) ->
                         byAddress.put(Packet.address(addresses.getOrDefault(name, "")), node));
-        Relay relay = new Relay(program, byAddress, network, transcript, messages, tempo);
+        Relay relay = new Relay(program, byAddress, network, transcript, messages, clock);
         source = relay;
         relay.start();
         relay.catchUp();
@@ -110,7 +111,7 @@ public final class Wiretap implements Eavesdropper {
         synchronized (messages) {
             return hearsRaft()
                     && (messages.voterCount() != nodes.size()
-                            || messages.isRepairing(tempo.utcMillis()));
+                            || messages.isRepairing(clock.utcMillis()));
         }
     }
 
@@ -150,7 +151,7 @@ public final class Wiretap implements Eavesdropper {
         if (node == null) {
             return;
         }
-        long millis = tempo.utcMillis();
+        long millis = clock.utcMillis();
         boolean mayHold = !holding.isEmpty() && source instanceof Taps;
         source.now(
                 node,
@@ -199,6 +200,19 @@ public final class Wiretap implements Eavesdropper {
     }
 
     // ---- What is known ----
+
+    @Override
+    public MessageProgress progress() {
+        synchronized (messages) {
+            MessageProgress read = messages.progress();
+            return new MessageProgress(
+                    source instanceof Relay relay ? relay.dataPacketCount() : read.count(),
+                    read.firstCandidacyMillis(),
+                    read.breaksRule(),
+                    read.isNearlyFull() || recording.isNearlyFull(),
+                    read.constellations());
+        }
+    }
 
     @Override
     public boolean showsRoles() {

@@ -14,7 +14,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.checker.history.Value;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
@@ -59,7 +59,7 @@ class RealTimeClusterTest {
                                 ProgramSettings.PERFECT,
                                 folder),
                         Needs.NONE,
-                        Tempo.TRUE,
+                        ScaledClock.TRUE,
                         remarks::add);
         started = cluster;
         return cluster;

@@ -9,10 +9,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import raft.client.Answer;
 import raft.harness.bin.ProgramClusters;
 import raft.harness.bin.ProgramSettings;
 import raft.harness.cluster.Cluster;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.docker.engine.FaultTools;
 import raft.harness.docker.engine.ProjectFolder;
 import raft.harness.faults.FaultKind;
@@ -82,7 +83,8 @@ final class FaultTableTest {
                         true,
                         ProgramSettings.PERFECT,
                         folder);
-        try (Cluster cluster = ProgramClusters.start(settings, Needs.ALL, Tempo.TRUE, _ -> {})) {
+        try (Cluster cluster =
+                ProgramClusters.start(settings, Needs.ALL, ScaledClock.TRUE, _ -> {})) {
             Map<FaultKind, String> impossible = cluster.impossible();
             assertColumn(column, _ -> impossible);
         }

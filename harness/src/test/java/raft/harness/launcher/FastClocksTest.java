@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.docker.engine.FaultTools;
 import raft.harness.faults.Needs;
 import raft.harness.host.Tool;
@@ -15,6 +15,7 @@ import raft.testing.NeedsPrograms;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,27 +45,76 @@ for wait in (lambda: time.sleep(100), lambda: threading.Event().wait(100), lambd
 print(round(time.time() * 1000))
 """;
 
-    @Test
-    @Timeout(90)
-    void waitsEndSoonerButNeverEarlyAndTheLabKnowsTheTime(@TempDir Path folder) throws IOException {
+    /**
+     * Each kind of wait is under way in a thread of its own, while the main thread reads the clock.
+     */
+    private static final String WAITING =
+            """
+            import ctypes, select, threading, time
+            def measure(wait):
+                began = time.monotonic()
+                wait()
+                lengths.append(round(time.monotonic() - began))
+            lengths, waits = [], (
+                lambda: time.sleep(1000), lambda: threading.Event().wait(1000),
+                lambda: select.select([], [], [], 1000), lambda: select.epoll().poll(1000),
+                lambda: ctypes.CDLL(None).poll(0, 0, 1000_000), lambda: ctypes.CDLL(None).sleep(1000))
+            for wait in waits:
+                threading.Thread(target=measure, args=[wait]).start()
+            time.sleep(0.1)
+            print("waiting", flush=True)
+            last = 0
+            while len(lengths) < len(waits):
+                before, last = last, time.monotonic()
+                assert before <= last
+                time.sleep(0.001)
+            print(min(lengths))
+            """;
+
+    private static Process start(String program, Path folder, ScaledClock clock)
+            throws IOException {
         Tool<Path> tools = FaultTools.find(_ -> {});
         assumeTrue(tools.value() != null, tools.whyNot());
-        Tempo tempo = Tempo.of(2_000);
+        Needs needs = Needs.NONE.paced(true);
+        var _ = new Launcher(Launcher.at(folder), needs).following(clock);
         List<String> command =
                 new ArrayList<>(
                         Launcher.words(
                                 tools.get().resolve("launcher").toString(),
                                 folder.toString(),
-                                Needs.NONE.paced(true),
-                                tempo));
-        command.addAll(List.of("python3", "-c", PROGRAM));
-        long beforeMillis = tempo.utcMillis();
+                                needs,
+                                clock));
+        command.addAll(List.of("python3", "-c", program));
+        return new ProcessBuilder(command).redirectErrorStream(true).start();
+    }
 
-        Process program = new ProcessBuilder(command).redirectErrorStream(true).start();
+    @Test
+    @Timeout(90)
+    void runningWaitsFollowEachChangeOfSpeed(@TempDir Path folder) throws Exception {
+        ScaledClock clock = ScaledClock.adjustable(1);
+        Process program = start(WAITING, folder, clock);
+        try {
+            assertThat(program.inputReader().readLine()).isEqualTo("waiting");
+            while (!program.waitFor(Duration.ofMillis(70))) {
+                clock.setSpeed(clock.speed() == 2_000 ? 3 : 2_000);
+            }
+            assertThat(Long.valueOf(program.inputReader().readLine()))
+                    .isGreaterThanOrEqualTo(1_000);
+        } finally {
+            program.destroyForcibly();
+        }
+    }
+
+    @Test
+    @Timeout(90)
+    void waitsEndSoonerButNeverEarlyAndTheLabKnowsTheTime(@TempDir Path folder) throws IOException {
+        ScaledClock clock = ScaledClock.adjustable(2_000);
+        long beforeMillis = clock.utcMillis();
+        Process program = start(PROGRAM, folder, clock);
         List<Long> told = program.inputReader().lines().map(Long::valueOf).toList();
 
         // A socket's timeout counts in ticks of the kernel, and may begin in the middle of one.
         assertThat(told.subList(0, 7)).allMatch(millis -> millis >= 80_000);
-        assertThat(told.getLast()).isBetween(beforeMillis + 650_000, tempo.utcMillis() + 2_000);
+        assertThat(told.getLast()).isBetween(beforeMillis + 650_000, clock.utcMillis() + 2_000);
     }
 }

@@ -81,7 +81,8 @@ final class EvidenceTest {
                         _ -> {},
                         () -> false,
                         List.of(),
-                        new Secrets()));
+                        new Secrets(),
+                        null));
     }
 
     private static List<String> failedGates(Results results) {

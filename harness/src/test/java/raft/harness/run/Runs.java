@@ -105,6 +105,6 @@ public final class Runs {
                 given.origin(),
                 starter,
                 new TestRun.Control(
-                        root, budget, progress, _ -> {}, stop, List.of(), new Secrets()));
+                        root, budget, progress, _ -> {}, stop, List.of(), new Secrets(), null));
     }
 }

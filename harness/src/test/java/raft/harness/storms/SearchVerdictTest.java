@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import raft.harness.judge.CoverageTotals;
 import raft.harness.shards.Shard;
 
 import java.time.Duration;
@@ -31,8 +30,8 @@ final class SearchVerdictTest {
             int leaderChanges,
             int status,
             String caveat) {
-        StormSearch.Asked asked =
-                new StormSearch.Asked(
+        SearchOptions asked =
+                new SearchOptions(
                         List.of(Collections.nCopies(nodes, "n")),
                         null,
                         null,
@@ -43,25 +42,10 @@ final class SearchVerdictTest {
                         Duration.ZERO,
                         1,
                         Duration.ZERO,
-                        StormSearch.End.NO_FINDING);
+                        SearchOptions.End.NO_FINDING);
 
         SearchVerdict verdict =
-                new StormSearch.Totals(
-                                asked,
-                                List.of(),
-                                null,
-                                1,
-                                completeStorms,
-                                leaderChanges,
-                                sawLeader,
-                                0,
-                                0,
-                                0,
-                                Set.of(),
-                                Set.of(),
-                                CoverageTotals.NONE)
-                        .verdict();
-
+                SearchVerdict.of(asked, completeStorms > 0, sawLeader, leaderChanges);
         assertThat(verdict.outcome().exitStatus()).isEqualTo(status);
         assertThat(verdict.caveat()).matches(caveat);
         assertThat(verdict.failedGates()).hasSize(status == 0 ? 0 : 1);

@@ -7,11 +7,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.checker.history.History;
-import raft.checker.history.HistoryEvent;
-import raft.checker.history.HistoryHeader;
-import raft.checker.history.HistoryWriter;
-import raft.checker.history.Value;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Promise;
@@ -19,20 +14,18 @@ import raft.harness.judge.Overheard;
 import raft.harness.judge.Readings;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
-import raft.harness.report.Results;
+import raft.harness.plan.Scenario;
 import raft.harness.shards.Shard;
 
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -40,21 +33,27 @@ import java.util.stream.Stream;
 /** Tests the decisions of the search, on nodes that only pretend to run. */
 final class StormSearchTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
-    private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
-    private static final JsonMapper JSON =
-            JsonMapper.builder()
-                    .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                    .build();
 
     @TempDir private Path folder;
-    private final List<Trial> trials = new CopyOnWriteArrayList<>();
+    private final List<Finding> printed = new ArrayList<>();
+    private FakeRunner runner;
+    private boolean stopsAtFirstLine;
 
-    private static final class Silent implements StormSearch.Observer {
+    private final class Listener implements StormSearch.Observer {
+        private boolean hasTold;
+
         @Override
-        public void tell(String line) {}
+        public void tell(String line) {
+            hasTold = true;
+        }
 
         @Override
         public void progress(String line) {}
+
+        @Override
+        public void found(Finding finding) {
+            printed.add(finding);
+        }
 
         @Override
         public double load() {
@@ -63,21 +62,18 @@ final class StormSearchTest {
 
         @Override
         public boolean isStopped() {
-            return false;
+            return stopsAtFirstLine && hasTold;
         }
     }
 
-    /**
-     * @param bugs changes the results of a valid run
-     */
-    private StormSearch.Totals search(BiConsumer<Trial, ObjectNode> bugs) throws Exception {
-        return search((trial, _, _) -> run(trial, bugs), 6, StormSearch.End.DEEP_FINDING);
+    private SearchResult search(BiConsumer<FakeRunner.Played, ObjectNode> bugs) throws Exception {
+        runner = new FakeRunner(folder, bugs);
+        return search(runner, 6, Duration.ofHours(1));
     }
 
-    private static StormSearch.Totals search(Trials.Runner runner, int count, StormSearch.End end)
-            throws Exception {
-        StormSearch.Asked asked =
-                new StormSearch.Asked(
+    private SearchResult search(Runner nodes, int count, Duration budget) throws Exception {
+        SearchOptions options =
+                new SearchOptions(
                         List.of(NODES, NODES),
                         null,
                         null,
@@ -85,43 +81,13 @@ final class StormSearchTest {
                         1,
                         count,
                         Shard.ALL,
-                        Duration.ofHours(1),
+                        budget,
                         1,
                         Duration.ofHours(1),
-                        end);
-        return StormSearch.run(asked, runner, new Silent());
-    }
-
-    private Tried run(Trial trial, BiConsumer<Trial, ObjectNode> bugs) throws IOException {
-        trials.add(trial);
-        Path run = Files.createTempDirectory(folder, "run");
-        HistoryHeader header =
-                new HistoryHeader(HistoryHeader.SCHEMA, "r", "register", "cas-register", NODES, 1);
-        HistoryWriter.write(
-                run.resolve("history.jsonl"),
-                new History(
-                        header,
-                        List.of(
-                                write(0, 0, HistoryEvent.Type.INVOKE),
-                                write(1, 1, HistoryEvent.Type.OK))));
-        ObjectNode results = JSON.createObjectNode();
-        results.put("verdict", "valid").put("operations", 1).put("run", run.toString());
-        Stream.of("reasons", "brokenRules", "gates", "leaders", "faults")
-                .forEach(results::putArray);
-        for (PlannedFault fault : trial.plan().faults()) {
-            results.withArray("faults").addObject().put("id", fault.id());
-        }
-        bugs.accept(trial, results);
-        return new Tried(
-                trial,
-                JSON.treeToValue(results, Results.class),
-                new Tried.Start(Set.of(), true, true, 0, 0),
-                Set.of());
-    }
-
-    private static HistoryEvent write(int index, long nanos, HistoryEvent.Type type) {
-        Value one = Value.of(1);
-        return new HistoryEvent(index, nanos, 0, type, "write", one, one, "n1", null, 0, 0);
+                        count < Integer.MAX_VALUE
+                                ? SearchOptions.End.DEEP_FINDING
+                                : SearchOptions.End.ANY_FINDING);
+        return StormSearch.run(options, nodes, new Listener());
     }
 
     private static void breaks(Rule rule, ObjectNode results) {
@@ -137,23 +103,18 @@ final class StormSearchTest {
         results.put("verdict", "violation").put("explanation", "old").put("onlyStaleReads", true);
     }
 
-    private static boolean has(FaultKind kind, Trial trial) {
-        return trial.plan().faults().stream().anyMatch(fault -> fault.kind() == kind);
-    }
-
-    private static boolean isFast(Trial trial) {
-        return trial.haste().speed() > 1;
-    }
-
     @Test
     void whatHappensOnlyWithFastClocksAccusesNobody() throws Exception {
         for (Rule rule : List.of(Rules.CRASH, Rules.LIVENESS, Rules.LINEARIZABILITY)) {
-            StormSearch.Totals totals =
+            SearchResult totals =
                     search(
-                            (trial, results) -> {
-                                if (isFast(trial) && rule.isOfHistory()) {
+                            (run, results) -> {
+                                if (run.faultCount() == 0) {
+                                    return;
+                                }
+                                if (run.isFast() && rule.isOfHistory()) {
                                     readsStale(results);
-                                } else if (isFast(trial)) {
+                                } else if (run.isFast()) {
                                     breaks(rule, results);
                                 }
                             });
@@ -165,10 +126,10 @@ final class StormSearchTest {
 
     @Test
     void aCrashThatHappensAgainAtTrueSpeedCounts() throws Exception {
-        StormSearch.Totals totals =
+        SearchResult totals =
                 search(
-                        (trial, results) -> {
-                            if (has(FaultKind.PACKETS_LATE_IN, trial)) {
+                        (run, results) -> {
+                            if (run.has(FaultKind.PACKETS_LATE_IN)) {
                                 breaks(Rules.CRASH, results);
                             }
                         });
@@ -178,16 +139,16 @@ final class StormSearchTest {
 
     @Test
     void aBrokenRuleCountsAtAnySpeedAndItsPlanIsShrunk() throws Exception {
-        StormSearch.Totals totals =
+        SearchResult totals =
                 search(
-                        (trial, results) -> {
-                            if (isFast(trial) && has(FaultKind.PACKETS_LATE_OUT, trial)) {
+                        (run, results) -> {
+                            if (run.isFast() && run.has(FaultKind.PACKETS_LATE_OUT)) {
                                 breaks(Rules.ONE_VOTE, results);
                             }
                         });
 
         Finding finding = totals.findings().getFirst();
-        assertThat(finding.run().trial().plan().faults())
+        assertThat(finding.run().scenario().plan().faults())
                 .extracting(PlannedFault::kind)
                 .containsExactly(FaultKind.PACKETS_LATE_OUT);
         assertThat(List.of(finding.failedCount(), finding.runCount())).containsExactly(5, 5);
@@ -199,12 +160,12 @@ final class StormSearchTest {
 
     @Test
     void shallowFindingsAreWaivedAndTheMostSeriousComesFirst() throws Exception {
-        StormSearch.Totals totals =
+        SearchResult totals =
                 search(
-                        (trial, results) -> {
-                            if (!trial.waived().contains(Promise.FRESH_READS)) {
+                        (run, results) -> {
+                            if (!run.conditions().waived().contains(Promise.FRESH_READS)) {
                                 readsStale(results);
-                            } else if (has(FaultKind.KILL_ONE, trial)) {
+                            } else if (run.has(FaultKind.KILL_ONE)) {
                                 breaks(Rules.TERMS, results);
                             }
                         });
@@ -212,83 +173,140 @@ final class StormSearchTest {
         assertThat(totals.findings())
                 .extracting(Finding::kind)
                 .containsExactly(Finding.Kind.BROKEN_RULE, Finding.Kind.STALE_READ);
-        assertThat(totals.waived()).containsExactlyInAnyOrder(Promise.values());
-        assertThat(trials.getLast().plan().faults()).noneMatch(fault -> fault.kind().restarts());
+        assertThat(totals.waived())
+                .containsExactlyInAnyOrder(Promise.FRESH_READS, Promise.DURABILITY);
+        assertThat(runner.runs.getLast().scenario().plan().faults())
+                .noneMatch(fault -> fault.kind().restarts());
     }
 
     @Test
-    void nodesThatFailWithFastClocksGetSlowerOnes() throws Exception {
-        StormSearch.Totals totals =
+    void aFailedClusterIsKeptAndTheSearchGoesOn() throws Exception {
+        SearchResult totals =
                 search(
-                        (trial, results) -> {
-                            if (trial.haste().speed() > 2) {
+                        (run, results) -> {
+                            if (run.conditions().hasDiskFaults()) {
                                 results.put("verdict", "error").withArray("reasons").add("late");
                             }
                         });
-
-        assertThat(totals.completeCount()).isPositive();
-        assertThat(trials.getLast().haste().speed()).isLessThanOrEqualTo(2);
+        assertThat(totals.statistics().stormCount()).isEqualTo(6);
+        assertThat(totals.failures()).isNotEmpty().allMatch(run -> Files.exists(run.folder()));
     }
 
     @Test
-    void aStormWithoutWritesIsGivenUpAndTheClocksSlowDown() throws Exception {
-        List<Integer> givenUp = new CopyOnWriteArrayList<>();
-        Trials.Runner overloaded =
-                (trial, events, isOver) -> {
-                    if (trial.haste().speed() > 2) {
-                        events.accept(write(0, HOUR_NANOS, HistoryEvent.Type.INVOKE));
+    void aCostlyClusterGetsAllStormsAndOnlyTheRestartsThatItAffords() throws Exception {
+        runner = new FakeRunner(folder, (_, _) -> {});
+        runner.startCost = 300;
+        runner.affordsRestart = false;
+        SearchStatistics sums = search(runner, 6, Duration.ofHours(1)).statistics();
+        assertThat(List.of(sums.clusterCount(), sums.stormCount())).containsExactly(1L, 6L);
+        assertThat(runner.runs.getFirst().scenario().plan().faults())
+                .noneMatch(fault -> fault.kind().restarts());
+    }
+
+    @Test
+    void aStallDoesNotEndTheSearch() throws Exception {
+        SearchResult totals =
+                search(
+                        (run, results) -> {
+                            if (run.faultCount() > 0
+                                    && !run.conditions().waived().contains(Promise.PROGRESS)) {
+                                breaks(Rules.LIVENESS, results);
+                            }
+                        });
+        assertThat(printed).extracting(Finding::kind).containsExactly(Finding.Kind.STALL);
+        assertThat(totals.waived()).containsExactly(Promise.PROGRESS);
+    }
+
+    @Test
+    void aStopKeepsTheFinding() throws Exception {
+        stopsAtFirstLine = true;
+        SearchResult totals =
+                search(
+                        (run, results) -> {
+                            if (run.faultCount() > 5) {
+                                breaks(Rules.ONE_VOTE, results);
+                            }
+                        });
+        assertThat(totals.findings()).hasSize(1).isEqualTo(printed);
+        assertThat(printed.getFirst().run().folder()).exists();
+        assertThat(runner.runs).noneMatch(FakeRunner.Played::isReplay);
+    }
+
+    @Test
+    void aFindingThatNoNewClusterShowsKeepsItsOwnRun() throws Exception {
+        Finding finding =
+                search(
+                                (run, results) -> {
+                                    if (run.faultCount() > 5 && !run.isReplay()) {
+                                        breaks(Rules.ONE_VOTE, results);
+                                    }
+                                })
+                        .findings()
+                        .getFirst();
+        assertThat(finding.failedCount()).isZero();
+        assertThat(finding.runCount()).isPositive();
+        assertThat(finding.run().folder()).exists();
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void theBudgetEndsASearchWhoseNodesNeverAnswer() throws Exception {
+        Runner hanging =
+                new Runner() {
+                    @Override
+                    public RunResult run(
+                            Scenario first,
+                            EpisodeSource more,
+                            Conditions conditions,
+                            RunHandle handle)
+                            throws InterruptedException {
+                        while (!handle.isFinishing()) {
+                            Thread.sleep(10);
+                        }
+                        return null;
                     }
-                    if (!isOver.getAsBoolean()) {
-                        return run(trial, (_, _) -> {});
+
+                    @Override
+                    public double startSeconds() {
+                        return 0.001;
                     }
-                    givenUp.add(trial.haste().speed());
-                    return run(
-                            trial,
-                            (_, results) -> results.put("verdict", "error").put("operations", 0));
                 };
-
-        StormSearch.Totals totals = search(overloaded, 6, StormSearch.End.DEEP_FINDING);
-
-        assertThat(givenUp).isNotEmpty().allMatch(speed -> speed > 2);
-        assertThat(totals.completeCount()).isPositive();
-        assertThat(totals.findings()).isEmpty();
+        assertThat(search(hanging, 6, Duration.ofMillis(200)).verdict().isInconclusive()).isTrue();
     }
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES) // Without the finding, this search does not end.
     void aCrashThatNeedsAWholeStormIsConfirmedAtALaterTry() throws Exception {
 
-        BiConsumer<Trial, ObjectNode> bug =
-                (trial, results) -> {
-                    results.put("seconds", 100);
-                    if (isFast(trial) || trial.time().toSeconds() == 100) {
-                        breaks(Rules.CRASH, results);
-                    }
-                };
-
-        StormSearch.Totals totals =
-                search(
-                        (trial, _, _) -> run(trial, bug),
-                        Integer.MAX_VALUE,
-                        StormSearch.End.ANY_FINDING);
-
-        assertThat(totals.findings()).extracting(Finding::kind).contains(Finding.Kind.CRASH);
-        assertThat(trials).anyMatch(trial -> !isFast(trial) && trial.time().toSeconds() == 100);
+        runner =
+                new FakeRunner(
+                        folder,
+                        (run, results) -> {
+                            results.put("seconds", 100);
+                            if (run.isFast()
+                                    ? run.faultCount() > 0
+                                    : run.scenario().runNanos() == 100_000_000_000L) {
+                                breaks(Rules.CRASH, results);
+                            }
+                        });
+        assertThat(search(runner, Integer.MAX_VALUE, Duration.ofHours(1)).findings())
+                .extracting(Finding::kind)
+                .contains(Finding.Kind.CRASH);
     }
 
     @Test
     void aPlanThatFailsOnlyIfItIsRepeatedSaysSo() throws Exception {
-        StormSearch.Totals totals =
+        SearchResult totals =
                 search(
-                        (trial, results) -> {
-                            if (!trial.isFirst() && trial.plan().faults().size() > 5) {
+                        (run, results) -> {
+                            if (run.faultCount() > 5) {
                                 breaks(Rules.ONE_VOTE, results);
                             }
                         });
 
         Finding finding = totals.findings().getFirst();
         assertThat(finding.rounds()).isEqualTo(6);
-        assertThat(finding.run().trial().plan().faults()).hasSize(6);
+        assertThat(finding.run().scenario().plan().faults()).hasSize(6);
     }
 
     @Test
@@ -304,17 +322,19 @@ final class StormSearchTest {
     }
 
     @Test
-    void aRuleThatWasOnOnlyInTheCalmRunsIsUnchecked() throws Exception {
-        StormSearch.Totals totals =
+    void aRuleThatWasOnOnlyInReplaysIsUnchecked() throws Exception {
+        SearchResult totals =
                 search(
-                        (trial, results) -> {
+                        (run, results) -> {
+                            if (run.isFast() && run.faultCount() > 0) {
+                                breaks(Rules.CRASH, results);
+                            }
                             Overheard.Reading reading =
-                                    trial.isFirst() ? Readings.on(3) : Readings.off("of a restart");
-                            results.set("messages", JSON.valueToTree(reading));
+                                    run.isReplay() ? Readings.on(3) : Readings.off("of a restart");
+                            results.set("messages", JsonMapper.shared().valueToTree(reading));
                         });
 
         assertThat(totals.messages().lines().getFirst())
-                .endsWith(
-                        "read 80 (JSON); checked logs; did not check votes, because of a restart");
+                .endsWith("(JSON); checked logs; did not check votes, because of a restart");
     }
 }

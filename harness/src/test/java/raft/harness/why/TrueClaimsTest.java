@@ -17,7 +17,7 @@ import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.NodeStatus;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.ActiveFault;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.Needs;
@@ -119,7 +119,7 @@ final class TrueClaimsTest {
                                             folder);
                             return watched(
                                     RealTimeCluster.start(
-                                            settings, Needs.NONE, Tempo.TRUE, _ -> {}),
+                                            settings, Needs.NONE, ScaledClock.TRUE, _ -> {}),
                                     truth,
                                     Openness.EVERY_CHANGE);
                         });

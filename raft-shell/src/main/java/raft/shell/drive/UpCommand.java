@@ -10,11 +10,11 @@ import picocli.CommandLine.Parameters;
 import raft.harness.bin.ProgramSettings;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.faults.Needs;
 import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
-import raft.harness.plan.Haste;
 import raft.harness.plan.SimOptions;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.travel.Travel;
@@ -316,7 +316,8 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                                 environment,
                                 folder,
                                 line -> told.accept(secrets.mask(line)),
-                                Haste.NONE,
+                                ScaledClock.TRUE,
+                                Long.MAX_VALUE,
                                 secrets));
         return _ -> started;
     }

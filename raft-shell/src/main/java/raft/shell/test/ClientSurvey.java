@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.Offer;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.files.FileTools;
-import raft.harness.plan.Haste;
 import raft.harness.plan.SimOptions;
 import raft.harness.run.Parameters;
 import raft.harness.subject.Setup;
@@ -61,7 +61,8 @@ final class ClientSurvey {
                             Map.of(),
                             folder,
                             _ -> {},
-                            Haste.NONE,
+                            ScaledClock.TRUE,
+                            Long.MAX_VALUE,
                             subject.choice().nodes().newSecrets());
             try (Cluster cluster = start(subject, setup, stop)) {
                 return cluster.clientSide().offer();

@@ -29,7 +29,7 @@ import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.SimRun;
-import raft.harness.storms.StormSearch;
+import raft.harness.storms.SearchOptions;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
 import raft.shell.command.Candidates;
@@ -287,8 +287,8 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
             throw new ParameterException(spec.commandLine(), refusal);
         }
         boolean hasLimit = givenCount != null || budget > 0;
-        StormSearch.Asked asked =
-                new StormSearch.Asked(
+        SearchOptions asked =
+                new SearchOptions(
                         StormSearching.sizes(subject, nodes),
                         workload == null ? null : ProgramOptions.ownName(workload),
                         isGiven("--time-limit") ? Duration.ofSeconds(seconds) : null,
@@ -302,10 +302,10 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
                         isGiven("--jobs") ? jobs : StormSearching.WIDTH_MAX,
                         noShrink ? Duration.ZERO : StormSearching.SHRINKING,
                         shards.failFast
-                                ? StormSearch.End.ANY_FINDING
+                                ? SearchOptions.End.ANY_FINDING
                                 : hasLimit
-                                        ? StormSearch.End.NO_FINDING
-                                        : StormSearch.End.DEEP_FINDING);
+                                        ? SearchOptions.End.NO_FINDING
+                                        : SearchOptions.End.DEEP_FINDING);
         return new StormCampaign(subject, root, spec.commandLine()).run(asked, shards, session);
     }
 

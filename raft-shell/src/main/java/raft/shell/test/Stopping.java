@@ -2,6 +2,7 @@ package raft.shell.test;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.run.Interruptible;
 import raft.shell.command.ShutdownHook;
 import raft.shell.live.Session;
 

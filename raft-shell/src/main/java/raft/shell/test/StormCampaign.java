@@ -7,12 +7,14 @@ import picocli.CommandLine;
 import raft.harness.faults.Promise;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
 import raft.harness.search.Campaign;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.Showed;
 import raft.harness.storms.Finding;
-import raft.harness.storms.StormSearch;
-import raft.harness.storms.Trial;
+import raft.harness.storms.SearchOptions;
+import raft.harness.storms.SearchResult;
+import raft.harness.storms.SearchStatistics;
 import raft.harness.subject.Subject;
 import raft.harness.workload.Workloads;
 import raft.shell.command.ExitStatus;
@@ -77,34 +79,34 @@ final class StormCampaign {
     }
 
     /** Returns the exit status. */
-    int run(StormSearch.Asked asked, ShardOptions shards, @Nullable Session session)
+    int run(SearchOptions asked, ShardOptions shards, @Nullable Session session)
             throws IOException, InterruptedException {
         try (Stopping stop = new Stopping(session, () -> status)) {
-            StormSearching searching = new StormSearching(subject, root, command, stop);
-            StormSearch.Totals totals = searching.run(asked);
+            StormSearching searching = new StormSearching(subject, root, command, stop, true);
+            SearchResult totals = searching.run(asked);
             status = totals.verdict().outcome().exitStatus();
-            searching.print(totals);
+            SearchReport.print(totals, command.getOut());
             return shards.ended(save(asked, totals), status);
         }
     }
 
-    private Path save(StormSearch.Asked asked, StormSearch.Totals totals) throws IOException {
+    private Path save(SearchOptions asked, SearchResult totals) throws IOException {
         CampaignFolder folder = CampaignFolder.create(root, asked.firstSeed(), Instant.now());
         for (Finding finding : totals.findings()) {
-            Trial trial = finding.run().trial();
+            SimOptions cluster = finding.run().scenario().options();
             Files.copy(
                     finding.run().folder().resolve("plan.json"),
-                    folder.plan(trial.seed()),
+                    folder.plan(cluster.seed()),
                     StandardCopyOption.REPLACE_EXISTING);
             folder.failed(
                     new CampaignFolder.Failure(
-                            trial.seed(),
-                            finding.kind().words() + " on " + trial.members().size() + " nodes",
+                            cluster.seed(),
+                            finding.kind().words() + " on " + cluster.nodeCount() + " nodes",
                             finding.rule(),
                             finding.words(),
                             "",
-                            StormSearching.repeat(finding),
-                            StormSearching.explain(finding),
+                            SearchReport.repeat(finding),
+                            SearchReport.explain(finding),
                             Showed.REAL_TIME));
         }
         folder.ended(
@@ -119,20 +121,29 @@ final class StormCampaign {
                         Home.commit(),
                         Runtime.version().toString()),
                 new Campaign.Totals(
-                        totals.stormCount(),
+                        totals.statistics().stormCount(),
                         totals.findings().size(),
                         totals.verdict().isInconclusive() ? List.of(asked.firstSeed()) : List.of(),
-                        totals.nodeSeconds(),
+                        totals.statistics().nodeSeconds(),
                         totals.seconds(),
                         0,
                         null,
                         totals.messages()),
-                new TreeMap<>(
-                        Map.of(
-                                "leaderChanges",
-                                totals.leaderCount(),
-                                "constellations",
-                                totals.constellationCount())));
+                figures(totals));
         return folder.path();
+    }
+
+    private static Map<String, Object> figures(SearchResult result) {
+        SearchStatistics sums = result.statistics();
+        Map<String, Object> figures = new TreeMap<>();
+        figures.put("leaderChanges", sums.leaderCount());
+        figures.put("constellations", result.constellationCount());
+        figures.put("clusters", sums.clusterCount());
+        figures.put("episodes", sums.episodeCount());
+        figures.put("secondsToFirstStorm", sums.firstStormSeconds());
+        figures.put("clusterSeconds", sums.cost().seconds());
+        figures.put("startSeconds", sums.cost().startSeconds());
+        figures.put("restartSeconds", sums.cost().restartSeconds());
+        return figures;
     }
 }

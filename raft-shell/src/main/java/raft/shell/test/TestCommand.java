@@ -21,7 +21,8 @@ import raft.harness.plan.Settings;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
 import raft.harness.shards.Shard;
-import raft.harness.storms.StormSearch;
+import raft.harness.storms.SearchOptions;
+import raft.harness.storms.SearchResult;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -312,11 +313,13 @@ public final class TestCommand
         if (!subject.searchesInRealTime()) {
             return false;
         }
-        StormSearching searching = new StormSearching(subject, root(), spec.commandLine(), stop);
+        StormSearching searching =
+                new StormSearching(
+                        subject, root(), spec.commandLine(), stop, output != OutputForm.JSON);
         String workload = request.asked().workload();
-        StormSearch.Totals totals =
+        SearchResult totals =
                 searching.run(
-                        new StormSearch.Asked(
+                        new SearchOptions(
                                 StormSearching.sizes(
                                         subject, keepsSize() ? request.members().size() : 0),
                                 workload.equals(Scenario.REGISTER) ? null : workload,
@@ -328,19 +331,21 @@ public final class TestCommand
                                 budget,
                                 StormSearching.WIDTH_MAX,
                                 StormSearching.SHRINKING,
-                                StormSearch.End.ANY_FINDING));
-        searched = new SearchTally(totals.stormCount(), totals.messages());
+                                SearchOptions.End.ANY_FINDING));
+        searched = new SearchTally(totals.statistics().stormCount(), totals.messages());
         if (totals.findings().isEmpty()) {
-            printer().tellWrapped(StormSearching.conclusion(totals));
+            printer().tellWrapped(SearchReport.conclusion(totals));
             searchGates = totals.verdict().failedGates();
-            FileTools.deleteTree(totals.kept().folder());
+            if (totals.sample() != null) {
+                FileTools.deleteTree(totals.sample().folder());
+            }
             return false;
         }
         status = ExitStatus.VIOLATION;
         if (output == OutputForm.JSON) {
-            printer().printJson(totals.kept().results(), searched);
+            printer().printJson(totals.runs().getFirst().results(), searched);
         } else {
-            searching.print(totals);
+            SearchReport.print(totals, spec.commandLine().getOut());
         }
         return true;
     }

@@ -3,7 +3,7 @@ package raft.shell.bench;
 import raft.harness.bin.ProgramSettings;
 import raft.harness.bin.RealTimeCluster;
 import raft.harness.bin.StepCluster;
-import raft.harness.cluster.Tempo;
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.files.FileTools;
 import raft.harness.plan.SimOptions;
@@ -104,7 +104,7 @@ public final class ProgramBench {
                 RealTimeCluster.start(
                         settings(folder, inFlight, false, ProgramSettings.PERFECT),
                         Needs.NONE,
-                        Tempo.TRUE,
+                        ScaledClock.TRUE,
                         _ -> {})) {
             run(cluster, WARM_UP_NANOS);
             long count = cluster.messageCount();

@@ -1,21 +1,22 @@
 package raft.harness.storms;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.faults.AimedStorm.Episode;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
 /**
- * Chooses what the next storm is like. It varies the storms that have led to new constellations of
- * the logs, and tries new ones in between.
+ * Chooses the storms of a search. It cycles through loads and restarts, so that a short search has
+ * had them all. A third of the storms vary one that has reached new states of the logs.
+ * Thread-safe.
  */
-final class Styles {
+final class StormGenerator {
     private static final int EPISODES = 18;
     private static final int FRUITFUL_MAX = 8;
 
@@ -23,54 +24,46 @@ final class Styles {
     private static final List<Integer> REQUESTS_PER_ELECTION = List.of(4, 8, 14);
 
     /**
-     * @param isLarge whether it has the larger of the two numbers of nodes
      * @param isPatient whether clients wait for an answer through several elections
-     * @param cutsPower whether it may have power losses, which make its start slow
      * @param restarts whether it may restart nodes, which takes much of the processor
      */
-    record Style(
+    record Storm(
+            long seed,
             List<Episode> episodes,
-            boolean isLarge,
             int requestsPerElection,
             boolean isPatient,
-            boolean cutsPower,
             boolean restarts) {}
 
+    private final SearchOptions options;
     private final Random random;
-    private final List<Episode> possible;
-    private final List<Style> fruitful = new ArrayList<>();
+    private final List<Storm> fruitful = new ArrayList<>();
     private final Set<String> seen = new HashSet<>();
-    private final Deque<Style> missed = new ArrayDeque<>();
-    private final Set<Style> repeated = new HashSet<>();
     private int count;
 
-    Styles(long seed, List<Episode> possible) {
-        this.random = new Random(seed);
-        this.possible = possible;
+    StormGenerator(SearchOptions options) {
+        this.options = options;
+        this.random = new Random(options.seed(0));
     }
 
-    /** The circumstances take turns, so that a short search has had them all. */
-    Style next() {
-        if (!missed.isEmpty()) {
-            return missed.removeFirst();
+    synchronized boolean hasNext() {
+        return options.seed(count) - options.firstSeed() < options.count();
+    }
+
+    /** Returns null if the search has had all its storms. */
+    synchronized @Nullable Storm next(List<Episode> possible) {
+        if (!hasNext()) {
+            return null;
         }
         int number = count++;
-        boolean cutsPower = number % 5 == 1;
-        List<Episode> episodes = episodes(number);
-        if (cutsPower && episodes.getFirst() != Episode.BLACKOUT) {
-            // Slow nodes get only through the first episodes of a storm.
-            episodes.addFirst(Episode.BLACKOUT);
-        }
-        return new Style(
-                episodes,
-                number % 3 == 2,
+        return new Storm(
+                options.seed(number),
+                episodes(number, possible),
                 REQUESTS_PER_ELECTION.get((number + 1 + number / 3) % REQUESTS_PER_ELECTION.size()),
                 number % 2 == 0 ^ number % 8 >= 4,
-                cutsPower,
                 number % 5 != 2 && number % 5 != 4);
     }
 
-    private List<Episode> episodes(int number) {
+    private List<Episode> episodes(int number, List<Episode> possible) {
         List<Episode> episodes = new ArrayList<>();
         if (number >= 3 && !fruitful.isEmpty() && random.nextInt(3) == 0) {
             episodes.addAll(fruitful.get(random.nextInt(fruitful.size())).episodes);
@@ -93,23 +86,20 @@ final class Styles {
         return some.get(random.nextInt(some.size()));
     }
 
-    /** Gives a storm that had no chance a second one, because its turn may not come again. */
-    void missed(Style style) {
-        if (repeated.add(style)) {
-            missed.add(style);
-        }
-    }
-
-    void reached(Style style, Set<String> constellations) {
-        if (seen.addAll(constellations)) {
-            fruitful.add(style);
+    synchronized void reached(Storm storm, Set<String> constellations) {
+        if (seen.addAll(constellations) && !fruitful.contains(storm)) {
+            fruitful.add(storm);
         }
         if (fruitful.size() > FRUITFUL_MAX) {
             fruitful.removeFirst();
         }
     }
 
-    int constellationCount() {
+    synchronized int stormCount() {
+        return count;
+    }
+
+    synchronized int constellationCount() {
         return seen.size();
     }
 }

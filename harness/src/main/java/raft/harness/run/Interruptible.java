@@ -1,4 +1,4 @@
-package raft.shell.test;
+package raft.harness.run;
 
 import org.jspecify.annotations.Nullable;
 
@@ -6,16 +6,16 @@ import org.jspecify.annotations.Nullable;
  * A part of a run that may be interrupted. The rest of the run must not see the interrupt, because
  * it would close the files that are being written.
  */
-final class Interruptible {
+public final class Interruptible {
     /** Leaves the part. */
-    interface Inside extends AutoCloseable {
+    public interface Inside extends AutoCloseable {
         @Override
         void close();
     }
 
     private @Nullable Thread inside;
 
-    synchronized Inside enter() {
+    public synchronized Inside enter() {
         inside = Thread.currentThread();
         return this::leave;
     }
@@ -26,7 +26,7 @@ final class Interruptible {
     }
 
     /** Interrupts the thread that is inside, but only once, so that it can clean up. */
-    synchronized void interrupt() {
+    public synchronized void interrupt() {
         if (inside != null) {
             inside.interrupt();
             inside = null;

@@ -1,0 +1,246 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.cluster.Cluster;
+import raft.harness.cluster.ScaledClock;
+import raft.harness.faults.FaultChoice;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.Needs;
+import raft.harness.files.Secrets;
+import raft.harness.files.ShellWords;
+import raft.harness.judge.Hard;
+import raft.harness.judge.Rules;
+import raft.harness.judge.SelfChecking;
+import raft.harness.plan.Load;
+import raft.harness.plan.PlanFile;
+import raft.harness.plan.Policy;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.Settings;
+import raft.harness.plan.SimOptions;
+import raft.harness.plan.Simulation;
+import raft.harness.program.ProgramFiles;
+import raft.harness.report.Results;
+import raft.harness.report.RunFiles;
+import raft.harness.run.Parameters;
+import raft.harness.run.TestRun;
+import raft.harness.sim.SimulatedCluster;
+import raft.harness.subject.Choice;
+import raft.harness.subject.Setup;
+import raft.harness.subject.Subject;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** One run of a subject, for a test or for a search: starts it, and saves how to repeat it. */
+public final class SubjectRun {
+    /**
+     * How the user has named a program of {@code --bin}.
+     *
+     * @param words its options in the command that repeats the run
+     * @param files the program as it was before the run
+     * @param replays whether the scenario comes from a file, so that the seed decides nothing
+     */
+    public record ProgramOrigin(List<String> words, ProgramFiles files, boolean replays) {}
+
+    /** Starts the cluster; see {@link Subject#start}. */
+    @FunctionalInterface
+    public interface Starter {
+        Cluster start(Setup usual) throws IOException;
+    }
+
+    private final Subject subject;
+    private final Settings settings;
+    private final SimOptions simulation;
+    private final @Nullable ProgramOrigin program;
+    private final String labVersion;
+    private final String runId = Parameters.newRunId();
+    private @Nullable Cluster started;
+
+    public SubjectRun(
+            Subject subject,
+            Settings settings,
+            SimOptions simulation,
+            @Nullable ProgramOrigin program,
+            String labVersion) {
+        this.subject = subject;
+        this.settings = settings;
+        this.simulation = simulation;
+        this.program = program;
+        this.labVersion = labVersion;
+    }
+
+    /**
+     * Returns whether the lab carries the nodes' messages itself, so that a scenario describes the
+     * run.
+     */
+    public boolean hasScenario() {
+        return subject.isVirtual() || program != null;
+    }
+
+    /**
+     * @throws IOException if the run cannot be saved; the message is for the user
+     */
+    public Results run(Policy policy, Starter starter, TestRun.Control control)
+            throws IOException, InterruptedException {
+        try {
+            Results results =
+                    TestRun.run(
+                            settings,
+                            policy,
+                            origin(),
+                            (folder, told) ->
+                                    start(starter, setup(policy, folder, told, control.secrets())),
+                            control);
+            if (hasScenario()) {
+                keepScenario(results, control.stopRequested().getAsBoolean());
+            }
+            return results;
+        } catch (IOException e) {
+            throw new IOException(
+                    "the run's folder cannot be written: "
+                            + e.getMessage()
+                            + "; free some space, or choose another folder with --store",
+                    e);
+        }
+    }
+
+    /** Returns the hard situations of the finished run, or null if they were not counted. */
+    public @Nullable Set<Hard> reached() {
+        return started instanceof SelfChecking checked && settings.members().size() > 1
+                ? checked.reached()
+                : null;
+    }
+
+    /**
+     * Returns what the finished run has played. A search may have changed its plan and its load.
+     */
+    public Scenario played(Results results) throws IOException {
+        Path folder = Path.of(results.run());
+        JsonNode saved = new RunFiles(folder).test();
+        Load load =
+                new Load(
+                        saved.path("workload").asString(),
+                        saved.path("rate").asDouble(),
+                        settings.load().clients(),
+                        Duration.ofMillis(saved.path("operationTimeoutMillis").asLong()));
+        return settings.scenario(
+                        simulation, PlanFile.read(folder.resolve("plan.json"), settings.members()))
+                .with(load)
+                .lasting(saved.path("timeMillis").asLong() * 1_000_000);
+    }
+
+    private Setup setup(Policy policy, Path folder, Consumer<String> progress, Secrets secrets) {
+        FaultPlan plan = settings.plan();
+        FaultChoice choice = settings.faults().choice();
+        boolean needsSpare =
+                plan == null
+                        ? choice.kinds().contains(FaultKind.MEMBERSHIP_GROW)
+                        : plan.needsSpare(settings.members());
+        return new Setup(
+                runId,
+                settings.members(),
+                needsSpare && subject.canGrow() ? 1 : 0,
+                simulation,
+                settings.namesSingleFaults(),
+                settings.newWorkload().functions(),
+                settings.isPaced(policy) ? Needs.of(choice).paced(false) : Needs.of(choice),
+                Map.of(),
+                folder,
+                progress,
+                ScaledClock.TRUE,
+                Long.MAX_VALUE,
+                secrets);
+    }
+
+    private Cluster start(Starter starter, Setup setup) throws TestRun.ClusterException {
+        try {
+            started = starter.start(setup);
+            return started;
+        } catch (IOException e) {
+            throw new TestRun.ClusterException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * @param wasStopped whether the run may have ended before its time, which no replay does
+     */
+    private void keepScenario(Results results, boolean wasStopped) throws IOException {
+        Path folder = Path.of(results.run());
+        if (program == null && started instanceof SimulatedCluster simulated) {
+            CampaignFolder.keep(simulated.coverage(), folder);
+        }
+        String rule =
+                !results.brokenRules().isEmpty()
+                        ? results.brokenRules().getFirst().rule()
+                        : results.explanation() == null
+                                ? ""
+                                : (results.anomaly() == null
+                                                ? Rules.LINEARIZABILITY
+                                                : Rules.ISOLATION)
+                                        .name();
+        ScenarioFile.write(
+                folder.resolve(ScenarioFile.NAME),
+                played(results),
+                new Showed(
+                                subject.isVirtual() ? Simulation.name() : Showed.REAL_TIME,
+                                results.verdict(),
+                                rule,
+                                !wasStopped && started instanceof SimulatedCluster simulated
+                                        ? Long.toHexString(simulated.digest())
+                                        : null,
+                                subject.choice().simulatedNodes(),
+                                null)
+                        .by(program == null ? null : program.files));
+    }
+
+    public Parameters.Origin origin() {
+        Choice choice = subject.choice();
+        return new Parameters.Origin(
+                runId,
+                subject.kind(),
+                subject.system(),
+                choice.image(),
+                choice.bin(),
+                choice.bug(),
+                choice.nodes().logFailures(),
+                !choice.nodes().skipsSelfTest(),
+                command(),
+                List.of(
+                        labVersion,
+                        "java " + Runtime.version(),
+                        System.getProperty("os.name") + " " + System.getProperty("os.version")),
+                Parameters.Source.here(subject.arguments()));
+    }
+
+    private Parameters.Command command() {
+        Choice choice = subject.choice();
+        int nodeCount = settings.members().size();
+        List<String> before = new ArrayList<>(List.of(ShellWords.LAB, "test"));
+        if (program == null) {
+            before.addAll(subject.originWords());
+            ShellWords.add(
+                    before, "--cluster", subject.originWords().isEmpty() ? subject.kind() : null);
+            ShellWords.add(before, "--nodes", subject.nodes().isEmpty() ? nodeCount : null);
+        } else {
+            before.addAll(program.words);
+        }
+        before.addAll(choice.nodes().words());
+        List<String> after = new ArrayList<>(choice.variantWords());
+        if (!choice.binArguments().isEmpty()) {
+            after.add("--");
+            after.addAll(choice.binArguments());
+        }
+        boolean seedDecides = subject.isVirtual() && (program == null || !program.replays());
+        return new Parameters.Command(before, seedDecides ? Simulation.name() : null, after);
+    }
+}

@@ -1,0 +1,20 @@
+package raft.harness.storms;
+
+import java.util.Set;
+
+/**
+ * A running cluster between two episodes.
+ *
+ * @param constellations see {@link raft.harness.cluster.MessageProgress#constellations}
+ * @param nodeSeconds its age in the nodes' time
+ * @param startSeconds the true time that its start took
+ * @param affordsRestart whether restarts have left a part of their ration
+ * @param isWorn whether it has lost more time by slowing down than a new start would cost
+ */
+public record ClusterProgress(
+        Capabilities capabilities,
+        Set<String> constellations,
+        double nodeSeconds,
+        double startSeconds,
+        boolean affordsRestart,
+        boolean isWorn) {}

@@ -1,0 +1,160 @@
+package raft.harness.storms;
+
+import com.google.common.base.Throwables;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.Promise;
+import raft.harness.files.FileTools;
+import raft.harness.judge.CoverageTotals;
+import raft.harness.plan.Scenario;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Runs scenarios side by side, and owns their folders. Only one thread may call it. */
+final class RunPool implements AutoCloseable {
+    static final long LOOK_MILLIS = 100;
+
+    /** An aborted run gets this long to judge its history and to remove its cluster. */
+    private static final Duration ABORT_TIME = Duration.ofSeconds(4);
+
+    /** A cluster that starts faster leaves enough of the processor to start others at once. */
+    private static final double CHEAP_START_SECONDS = 3;
+
+    /** A run, from its start until the search has taken its result. */
+    static final class Job {
+        final RunHandle handle = new RunHandle();
+        private volatile @Nullable RunResult result;
+        private volatile @Nullable Throwable failure;
+        private final Receiver receiver;
+
+        private Job(Receiver receiver) {
+            this.receiver = receiver;
+        }
+    }
+
+    /** Takes the result of a run, on the pool's thread. */
+    @FunctionalInterface
+    interface Receiver {
+        void ended(RunResult result) throws IOException;
+    }
+
+    private final Runner runner;
+    private final List<Job> running = new ArrayList<>();
+    private final BlockingQueue<Job> ended = new LinkedBlockingQueue<>();
+    private final Set<Path> folders = new HashSet<>();
+    private CoverageTotals replayed = CoverageTotals.NONE;
+
+    RunPool(Runner runner) {
+        this.runner = runner;
+    }
+
+    double startSeconds() {
+        return runner.startSeconds();
+    }
+
+    boolean startsCheaply() {
+        return runner.bootSeconds() < CHEAP_START_SECONDS;
+    }
+
+    boolean isRunning(Job job) {
+        return running.contains(job);
+    }
+
+    boolean isAnyStarting() {
+        return running.stream().anyMatch(job -> job.handle.isStarting());
+    }
+
+    Job start(
+            Scenario first,
+            Runner.EpisodeSource more,
+            Runner.Conditions conditions,
+            Receiver receiver) {
+        Job job = new Job(receiver);
+        running.add(job);
+        Runnable work =
+                () -> {
+                    try {
+                        job.result = runner.run(first, more, conditions, job.handle);
+                    } catch (IOException | InterruptedException | RuntimeException | Error e) {
+                        job.failure = e;
+                    }
+                    ended.add(job);
+                };
+        Thread.ofPlatform().daemon().name("search-run").start(work);
+        return job;
+    }
+
+    /** Starts a run that tries to show a finding again. */
+    Job replay(Scenario scenario, Set<Promise> waived, boolean atTrueSpeed, Receiver receiver) {
+        return start(
+                scenario,
+                Runner.EpisodeSource.NONE,
+                Runner.Conditions.ofReplay(waived, atTrueSpeed),
+                result -> {
+                    replayed =
+                            replayed.plus(CoverageTotals.ofAuxiliary(result.results().messages()));
+                    receiver.ended(result);
+                });
+    }
+
+    /** Returns what the messages of all replays have shown. */
+    CoverageTotals replayedMessages() {
+        return replayed;
+    }
+
+    /** Waits a moment for a run to end, and hands its result to its receiver. */
+    void poll() throws IOException, InterruptedException {
+        Job job = ended.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        if (job == null) {
+            return;
+        }
+        running.remove(job);
+        Throwable failure = job.failure;
+        if (failure != null) {
+            Throwables.throwIfUnchecked(failure);
+            Throwables.throwIfInstanceOf(failure, IOException.class);
+            throw new IOException("a run failed: " + failure, failure);
+        }
+        RunResult result = job.result;
+        if (result != null) {
+            folders.add(result.folder());
+            job.receiver.ended(result);
+        }
+    }
+
+    /** Aborts all runs, and waits a limited time for their results. */
+    void abortAll() throws IOException, InterruptedException {
+        close();
+        Deadline deadline = Deadline.after(ABORT_TIME);
+        while (!running.isEmpty() && !deadline.hasPassed()) {
+            poll();
+        }
+        running.clear();
+    }
+
+    /** Deletes the folders of all ended runs but these. */
+    void keepOnly(Collection<RunResult> kept) throws IOException {
+        for (Path folder : List.copyOf(folders)) {
+            if (kept.stream().noneMatch(one -> one.folder().equals(folder))) {
+                folders.remove(folder);
+                FileTools.deleteTree(folder);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        running.forEach(job -> job.handle.abort());
+    }
+}
