@@ -34,6 +34,7 @@ import java.util.concurrent.Callable;
             ShellBench.class,
             SimBench.class,
             StartBench.class,
+            StoresBench.class,
             StormsBench.class,
             TransactionBench.class
         },
@@ -48,7 +49,7 @@ final class BenchCommand implements Runnable {
         throw new ParameterException(
                 spec.commandLine(),
                 "choose what to measure: capture, checker, harness, history, launcher, mistakes,"
-                        + " node, program, shell, sim, start, storms or transactions");
+                        + " node, program, shell, sim, start, stores, storms or transactions");
     }
 
     /** {@code ./raft dev bench harness}. */

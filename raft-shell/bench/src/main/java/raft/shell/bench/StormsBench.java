@@ -168,7 +168,7 @@ final class StormsBench implements Callable<Integer> {
 
     private Searched search(String command, Path folder) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        int status =
+        ProcessBuilder search =
                 lab(
                                 command,
                                 folder,
@@ -178,22 +178,12 @@ final class StormsBench implements Callable<Integer> {
                                 "--fail-fast",
                                 "--budget=" + seconds + "s",
                                 "--seed=" + firstSeed)
-                        .redirectOutput(folder.resolve("findings.txt").toFile())
-                        .start()
-                        .waitFor();
-        double taken = (System.nanoTime() - startNanos) / 1e9;
-        if (status > ExitStatus.UNKNOWN) {
-            throw new IOException("the search failed; see " + folder.resolve("lab.log"));
-        }
-        try (Stream<Path> searches = Files.list(folder.resolve("histories/sim-seeds"))) {
-            Path saved = searches.findAny().orElseThrow();
-            JsonMapper json = JsonMapper.shared();
-            Path failures = saved.resolve("failures.jsonl");
-            return new Searched(
-                    Files.exists(failures) ? json.readTree(failures).path("rule").asString() : "",
-                    taken,
-                    json.readTree(saved.resolve("campaign.json")).path("leaderChanges").asLong());
-        }
+                        .redirectOutput(folder.resolve("findings.txt").toFile());
+        SavedSearch saved = SavedSearch.run(search, folder.resolve("histories"));
+        return new Searched(
+                saved.rules().isEmpty() ? "" : saved.rules().getFirst(),
+                (System.nanoTime() - startNanos) / 1e9,
+                saved.figures().path("leaderChanges").asLong());
     }
 
     private void compareLeaders(PrintWriter out) throws IOException, InterruptedException {
