@@ -121,7 +121,9 @@ final class EventLoop {
                             : Math.min(
                                     electionNanos / 3,
                                     2 * OBSERVE_SOON_NANOS * run.cluster.speed());
-            return run.cluster.hearsRaft() ? heardNanos : askedNanos;
+            // Counted terms cannot be compared with those in messages, so only samples show a
+            // leader.
+            return run.cluster.hearsRaft() && !run.state.countsTerms() ? heardNanos : askedNanos;
         }
         return schedule.awaitsEvent() ? OBSERVE_SOON_NANOS : OBSERVE_EVERY_NANOS;
     }
