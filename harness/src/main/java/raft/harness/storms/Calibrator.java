@@ -52,6 +52,7 @@ final class Calibrator {
     private final WriteLatencies writes;
     private final long firstElectionMillis;
     private Phase phase = Phase.WRITING;
+    private RunRecord record = new RunRecord();
     private int calmCount;
     private long idleSinceNanos;
     private long messagesBeforeIdle;
@@ -70,6 +71,7 @@ final class Calibrator {
 
     /** Returns null when all is measured. */
     @Nullable Scenario next(RunRecord record) {
+        this.record = record;
         if (phase == Phase.WRITING) {
             if (writes.count() < WRITES && calmCount++ < CALM_EPISODES_MAX) {
                 return calm(rate());
@@ -82,9 +84,8 @@ final class Calibrator {
         if (phase == Phase.IDLE) {
             phase = Phase.CUTTING;
             measureHeartbeat();
-        } else {
-            measureElection(record);
         }
+        measureElection();
         boolean canElect = cluster.nodes().size() >= 3 && cluster.whyNoLeader().isEmpty();
         boolean wasSlow =
                 !record.faults().isEmpty()
@@ -134,7 +135,7 @@ final class Calibrator {
         long guess = Math.max(ELECTION_MILLIS_GUESS, firstElectionMillis);
         return at(rate() / 2)
                 .with(new FaultPlan(List.of(cut), true, guess))
-                .lasting(FaultPlan.stallMillis(guess) * 1_000_000);
+                .lasting(2 * FaultPlan.stallMillis(guess) * 1_000_000);
     }
 
     /** Each heartbeat is a request to each follower, and its answer. */
@@ -148,7 +149,10 @@ final class Calibrator {
         }
     }
 
-    private void measureElection(RunRecord record) {
+    private void measureElection() {
+        if (record.faults().isEmpty()) {
+            return;
+        }
         RunRecord.FaultRecord cut = record.faults().getLast();
         for (RunRecord.LeaderChange change : record.leaderChanges()) {
             if (change.timeNanos() > cut.askedNanos && !change.leader().equals(cut.leaderBefore)) {
@@ -160,8 +164,14 @@ final class Calibrator {
         }
     }
 
+    /** Returns whether the cluster is so long without writes that nothing more can be measured. */
+    boolean givesUp(long outageNanos) {
+        return outageNanos / 1_000_000 > Math.max(ELECTION_MILLIS_GUESS, 2 * firstElectionMillis);
+    }
+
     /** Guesses what was not measured, for example because the cluster has stalled. */
     Calibration result() {
+        measureElection();
         long electionMillis =
                 shortestElectionMillis == Long.MAX_VALUE
                         ? Math.max(FaultPlan.USUAL_ELECTION_MILLIS, firstElectionMillis)

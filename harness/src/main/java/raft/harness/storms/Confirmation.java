@@ -16,8 +16,8 @@ import java.util.List;
 
 /**
  * Tries at true speed, on new clusters, what has happened with fast clocks. Such clusters need much
- * time and little of the processor, so they run beside the search, and at once if they start
- * cheaply.
+ * time and little of the processor, so they run beside the search, and beside each other if they
+ * start cheaply.
  */
 final class Confirmation {
     /** How long the faults of a run may go on. */
@@ -90,10 +90,9 @@ final class Confirmation {
             return true;
         }
         if (!waiting.isEmpty()
-                && (pool.startsCheaply() || (jobs.isEmpty() && !pool.isAnyStarting()))) {
-            jobs.add(
-                    pool.replay(
-                            waiting.removeFirst(), suspicion.run().waived(), true, this::ended));
+                && ((pool.startsCheaply() && pool.hasBooted())
+                        || (jobs.isEmpty() && !pool.isAnyStarting()))) {
+            jobs.add(pool.replay(waiting.removeFirst(), suspicion, true, this::ended));
         }
         return false;
     }

@@ -17,6 +17,11 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class IdleAccelerator implements AutoCloseable {
     private static final int SPEED_MAX = 8;
+
+    /** The speed may be why the nodes get nowhere, so after this many idle looks it begins anew. */
+    private static final int IDLE_LOOKS_MAX = 32;
+
+    private static final int TRUE_MESSAGES_PER_SECOND_MAX = 200;
     private static final Duration LOOK = Duration.ofMillis(250);
     private static final int IDLE_LOOKS_PER_STEP = 4;
 
@@ -28,6 +33,7 @@ final class IdleAccelerator implements AutoCloseable {
 
     private final ScaledClock clock;
     private int idleCount;
+    private int speedMax = SPEED_MAX;
     private volatile boolean isServing;
     private volatile boolean isClosed;
 
@@ -73,14 +79,17 @@ final class IdleAccelerator implements AutoCloseable {
         }
         if (share > BUSY_MIN) {
             clock.setSpeed(Math.max(1, clock.speed() / 2));
-        } else if (share < IDLE_MAX && ++idleCount >= IDLE_LOOKS_PER_STEP) {
-            int allowed =
-                    1
-                            << Math.min(
-                                    idleCount / IDLE_LOOKS_PER_STEP,
-                                    Integer.numberOfTrailingZeros(SPEED_MAX));
+        } else if (share < IDLE_MAX) {
+            idleCount = (idleCount + 1) % IDLE_LOOKS_MAX;
+            int allowed = Math.min(speedMax, 1 << (idleCount / IDLE_LOOKS_PER_STEP));
             clock.setSpeed(Math.min(allowed, 2 * clock.speed()));
         }
+    }
+
+    /** Frequent messages, in the nodes' time, show short timers. */
+    synchronized void sawMessages(double perSecond) {
+        speedMax = (int) Math.clamp(TRUE_MESSAGES_PER_SECOND_MAX / perSecond, 1, SPEED_MAX);
+        clock.setSpeed(Math.min(speedMax, clock.speed()));
     }
 
     @Override

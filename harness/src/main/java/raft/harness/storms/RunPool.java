@@ -4,7 +4,6 @@ import com.google.common.base.Throwables;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.faults.Promise;
 import raft.harness.files.FileTools;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.plan.Scenario;
@@ -25,8 +24,11 @@ import java.util.concurrent.TimeUnit;
 final class RunPool implements AutoCloseable {
     static final long LOOK_MILLIS = 100;
 
-    /** An aborted run gets this long to judge its history and to remove its cluster. */
-    private static final Duration ABORT_TIME = Duration.ofSeconds(4);
+    /** An aborted run may hold a violation, so only one that hangs is given up. */
+    private static final Duration ABORT_TIME = Duration.ofSeconds(40);
+
+    /** The same after Ctrl-C. */
+    private static final Duration STOP_TIME = Duration.ofSeconds(4);
 
     /** A cluster that starts faster leaves enough of the processor to start others at once. */
     private static final double CHEAP_START_SECONDS = 3;
@@ -50,12 +52,15 @@ final class RunPool implements AutoCloseable {
     }
 
     private final Runner runner;
+    private final StormSearch.Observer observer;
     private final List<Job> running = new ArrayList<>();
     private final BlockingQueue<Job> ended = new LinkedBlockingQueue<>();
     private final Set<Path> folders = new HashSet<>();
+    private Deadline booted = Deadline.after(Duration.ZERO);
     private CoverageTotals replayed = CoverageTotals.NONE;
 
-    RunPool(Runner runner) {
+    RunPool(Runner runner, StormSearch.Observer observer) {
+        this.observer = observer;
         this.runner = runner;
     }
 
@@ -65,6 +70,11 @@ final class RunPool implements AutoCloseable {
 
     boolean startsCheaply() {
         return runner.bootSeconds() < CHEAP_START_SECONDS;
+    }
+
+    /** Returns whether the newest cluster has had the time to boot. */
+    boolean hasBooted() {
+        return booted.hasPassed();
     }
 
     boolean isRunning(Job job) {
@@ -82,6 +92,7 @@ final class RunPool implements AutoCloseable {
             Receiver receiver) {
         Job job = new Job(receiver);
         running.add(job);
+        booted = Deadline.after(Duration.ofMillis((long) (1e3 * runner.bootSeconds())));
         Runnable work =
                 () -> {
                     try {
@@ -96,11 +107,11 @@ final class RunPool implements AutoCloseable {
     }
 
     /** Starts a run that tries to show a finding again. */
-    Job replay(Scenario scenario, Set<Promise> waived, boolean atTrueSpeed, Receiver receiver) {
+    Job replay(Scenario scenario, Finding finding, boolean atTrueSpeed, Receiver receiver) {
         return start(
                 scenario,
                 Runner.EpisodeSource.NONE,
-                Runner.Conditions.ofReplay(waived, atTrueSpeed),
+                Runner.Conditions.ofReplay(finding, atTrueSpeed),
                 result -> {
                     replayed =
                             replayed.plus(CoverageTotals.ofAuxiliary(result.results().messages()));
@@ -138,7 +149,13 @@ final class RunPool implements AutoCloseable {
         close();
         Deadline deadline = Deadline.after(ABORT_TIME);
         while (!running.isEmpty() && !deadline.hasPassed()) {
+            if (observer.isStopped() && deadline.secondsLeft() > STOP_TIME.toSeconds()) {
+                deadline = Deadline.after(STOP_TIME);
+            }
             poll();
+        }
+        if (!running.isEmpty()) {
+            observer.tell("a cluster did not end in time, so the result leaves it out");
         }
         running.clear();
     }

@@ -28,8 +28,13 @@ public interface Runner {
             boolean atTrueSpeed,
             boolean hasDiskFaults,
             boolean endsAtWrongAnswer) {
-        static Conditions ofReplay(Set<Promise> waived, boolean atTrueSpeed) {
-            return new Conditions(waived, atTrueSpeed, false, true);
+        /** A stale read must not end a run before it can show a worse finding. */
+        static Conditions ofReplay(Finding finding, boolean atTrueSpeed) {
+            return new Conditions(
+                    finding.run().waived(),
+                    atTrueSpeed,
+                    false,
+                    finding.kind() == Finding.Kind.STALE_READ);
         }
     }
 

@@ -31,11 +31,14 @@ public final class SearchStatistics {
     void add(StormFeed feed, RunResult run) {
         Results results = run.results();
         cost = cost.plus(run.cost());
+        messages =
+                messages.plus(
+                        results.faults().isEmpty()
+                                ? CoverageTotals.ofAuxiliary(results.messages())
+                                : CoverageTotals.of(results.messages()));
         if (feed.episodeCount() == 0) {
-            messages = messages.plus(CoverageTotals.ofAuxiliary(results.messages()));
             return;
         }
-        messages = messages.plus(CoverageTotals.of(results.messages()));
         clusterCount++;
         stormCount += feed.stormCount();
         episodeCount += feed.episodeCount();

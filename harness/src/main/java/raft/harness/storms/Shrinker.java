@@ -127,7 +127,7 @@ final class Shrinker {
                 var _ =
                         pool.replay(
                                 original.run().scenario().with(plans.get(index)),
-                                original.run().waived(),
+                                original,
                                 false,
                                 run -> {
                                     Finding shown = Finding.of(run);

@@ -36,7 +36,7 @@ public final class StormSearch {
     }
 
     /** After the budget, runs get this long to come to their end. */
-    static final Duration GRACE = Duration.ofSeconds(8);
+    static final Duration GRACE = Duration.ofSeconds(6);
 
     /** The search keeps this many failed runs, and ends after as many in a row. */
     private static final int FAILURES_MAX = 3;
@@ -61,7 +61,7 @@ public final class StormSearch {
      */
     public static SearchResult run(SearchOptions options, Runner runner, Observer observer)
             throws IOException, InterruptedException {
-        try (RunPool pool = new RunPool(runner)) {
+        try (RunPool pool = new RunPool(runner, observer)) {
             return new StormSearch(options, pool, observer).search();
         }
     }
@@ -137,7 +137,8 @@ public final class StormSearch {
         }
         lookedSeconds = now;
         // The first start may end with its own error, which says more than "out of time".
-        if (budget.hasPassed() && pool.startSeconds() > 0) {
+        // Nodes that start slowly also need long for their final reads.
+        if (budget.secondsLeft() <= pool.startSeconds() / 3 && pool.startSeconds() > 0) {
             active.forEach(RunHandle::finish);
         } else if (active.size() > parallelism.width()) {
             active.getFirst().finish();

@@ -61,6 +61,8 @@ final class Triage {
         boolean isRepeated = unconfirmed.containsKey(seen.kind());
         unconfirmed.putIfAbsent(seen.kind(), new SearchResult.Unconfirmed(seen, false));
         if (confirmations.size() < (pool.startsCheaply() ? 2 : 1)
+                && (seen.kind() == Finding.Kind.STALL
+                        || confirmations.stream().noneMatch(one -> seen.isSame(one.suspicion)))
                 && !budget.hasPassed()
                 && !seen.run().wasAborted()) {
             double seconds =

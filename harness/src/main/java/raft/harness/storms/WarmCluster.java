@@ -94,6 +94,9 @@ final class WarmCluster implements Steering, AutoCloseable {
         readySeconds = age();
         bootSeconds = readySeconds - waitedMillis / 1e3;
         checkClocks(started);
+        if (profile.calibration() == null) {
+            limitAcceleration(started);
+        }
         return started;
     }
 
@@ -106,6 +109,11 @@ final class WarmCluster implements Steering, AutoCloseable {
                 started.messageProgress().firstCandidacyMillis()
                         - (started.utcMillis() - waitedMillis);
         return timeoutMillis > 0 ? Math.min(waitedMillis, timeoutMillis * 3 / 2) : waitedMillis;
+    }
+
+    private void limitAcceleration(Cluster nodes) {
+        long ageNanos = clock.nanosInLast(Math.round(1e9 * (age() - bootSeconds)));
+        accelerator.sawMessages(nodes.messageProgress().count() * 1e9 / Math.max(1, ageNanos));
     }
 
     private void checkClocks(Cluster nodes) {
@@ -171,6 +179,7 @@ final class WarmCluster implements Steering, AutoCloseable {
         handle.setLeaderChanges(Math.max(0, record.leaderChanges().size() - 1));
         Scenario measuring = calibrator == null ? null : calibrator.next(record);
         if (measuring != null) {
+            limitAcceleration(nodes);
             return measuring;
         }
         endCalibration();
@@ -201,6 +210,9 @@ final class WarmCluster implements Steering, AutoCloseable {
 
     @Override
     public void look(boolean isRestarting, long outageNanos) {
+        if (calibrator != null && calibrator.givesUp(outageNanos)) {
+            endCalibration();
+        }
         if (controller == null) {
             return;
         }

@@ -80,6 +80,17 @@ final class PacingTest {
     }
 
     @Test
+    void shortTimersAreNotMeasuredWithFastClocks() {
+        ScaledClock clock = ScaledClock.adjustable(1);
+        IdleAccelerator accelerator = new IdleAccelerator(clock);
+        Collections.nCopies(32, 0.1).forEach(accelerator::saw);
+        assertThat(clock.speed()).as("nodes that get nowhere have true time again").isOne();
+        accelerator.sawMessages(100);
+        Collections.nCopies(20, 0.1).forEach(accelerator::saw);
+        assertThat(clock.speed()).isEqualTo(2);
+    }
+
+    @Test
     void aSlowRestartUsesUpTheRationAndAQuickOneDoesNot() {
         ClusterCosts costs = new ClusterCosts(10);
         costs.look(10.2, true, 5);
