@@ -62,7 +62,7 @@ final class ArchitectureTest {
                 "report | checker.history checker.model checker.txn checker cluster judge faults"
                         + " earlier why",
                 "storms | checker.history cluster faults judge plan report shards checker run"
-                    + " search subject program",
+                        + " search subject program",
                 "earlier | judge",
                 "serve | report",
                 "nightly | report judge shards",

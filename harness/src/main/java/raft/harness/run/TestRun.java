@@ -353,7 +353,7 @@ public final class TestRun {
                         String.format(
                                 Locale.ROOT,
                                 "the first election took %.1f s and a write takes %.2f s, so the"
-                                    + " run uses %s",
+                                        + " run uses %s",
                                 pace.electionMillis() / 1e3,
                                 pace.writeMillis() / 1e3,
                                 ShellWords.line(changes)));

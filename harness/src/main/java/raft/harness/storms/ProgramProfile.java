@@ -61,7 +61,7 @@ final class ProgramProfile {
         if (!isRaft) {
             notices.accept(
                     "the lab cannot read Raft in the nodes' messages, so it finds less; see"
-                        + " docs/messages.md");
+                            + " docs/messages.md");
         }
     }
 

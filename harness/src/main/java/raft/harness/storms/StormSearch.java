@@ -161,7 +161,7 @@ public final class StormSearch {
 
     private boolean isStartBlocked(List<RunHandle> active) {
         // A confirmation starts at true speed, which may take long.
-        return pool.startsCheaply() || active.isEmpty()
+        return (pool.startsCheaply() || active.isEmpty())
                 ? active.stream().anyMatch(RunHandle::isStarting)
                 : pool.isAnyStarting();
     }

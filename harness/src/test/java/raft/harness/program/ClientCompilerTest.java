@@ -25,7 +25,7 @@ final class ClientCompilerTest {
                 ClientCompiler.compiled(
                         client(
                                 "void main(String[] words) { IO.print(words[0] +"
-                                    + " raftlab.RaftLab.class.getSimpleName()); }"));
+                                        + " raftlab.RaftLab.class.getSimpleName()); }"));
         assertThat(compiled.name()).isEqualTo("java Client.java");
         Files.delete(folder.resolve("Client.java"));
         assertThat(new ProcessBuilder(compiled.launched()).start().getInputStream())

@@ -18,7 +18,7 @@ final class WaiveOption {
             converter = Reader.class,
             description =
                     "what your store does not promise yet: fresh-reads, progress, or durability (no"
-                        + " node restarts)")
+                            + " node restarts)")
     private List<Promise> promises = List.of();
 
     /** Reads one promise. */
