@@ -43,6 +43,9 @@ final class Pairing {
     /** How often the index in a success was so much higher than the end of its request. */
     private final Map<Long, Integer> matchShifts = new HashMap<>();
 
+    /** The most by which the index in a success was higher than the end of its heartbeat. */
+    private long heartbeatShift = Rpc.NONE;
+
     /** Notes a message of the asking node. */
     void sent(Rpc request) {
         if (!request.id.isEmpty()) {
@@ -115,6 +118,9 @@ final class Pairing {
             if (settled.size() == 1 && settled.getFirst().hasEntries() && matchShifts.size() < 2) {
                 matchShifts.merge(answer.match - settled.getFirst().end(), 1, Integer::sum);
             }
+            if (settled.size() == 1 && isHeartbeat(settled.getFirst())) {
+                heartbeatShift = Math.max(heartbeatShift, answer.match - settled.getFirst().end());
+            }
         }
         return settled.stream().filter(request -> request.kind == Kind.APPEND).toList();
     }
@@ -124,9 +130,27 @@ final class Pairing {
      */
     @Nullable Rpc matched(Rpc answer) {
         boolean isOfTerm = answer.term == term || (answer.term == Rpc.NONE && staleCount == 0);
-        return answer.isYes() && isOfTerm && answer.life == life
-                ? byEnd.get(matchedIndex(answer))
-                : null;
+        Rpc request =
+                answer.isYes() && isOfTerm && answer.life == life
+                        ? byEnd.get(matchedIndex(answer))
+                        : null;
+        return request == null || mayAnswerHeartbeat(answer, request) ? null : request;
+    }
+
+    /**
+     * Some programs answer entries with their last index, but a heartbeat with the next one. A slow
+     * follower's answer to an earlier heartbeat then looks like one to this request.
+     */
+    private boolean mayAnswerHeartbeat(Rpc answer, Rpc request) {
+        if (heartbeatShift != Rpc.NONE) {
+            return heartbeatShift > answer.match - request.end();
+        }
+        return requests.stream()
+                .anyMatch(other -> isHeartbeat(other) && other.end() == request.end() - 1);
+    }
+
+    private static boolean isHeartbeat(Rpc request) {
+        return request.prevIndex != Rpc.NONE && !request.hasEntries();
     }
 
     /**
