@@ -13,6 +13,7 @@ import raft.harness.plan.Load;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Scenario;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -32,8 +33,7 @@ final class Calibrator {
     /** A plan with shorter elections would be mostly the lab's own delays. */
     private static final long ELECTION_MILLIS_MIN = 100;
 
-    /** The shortest election counts, because a longer one may have needed two terms. */
-    private static final int CUTS = 2;
+    private static final int CUTS_MAX = 3;
 
     /** A cut that has taken longer in true time is not repeated. */
     private static final long QUICK_CUT_MILLIS = 1_000;
@@ -57,7 +57,6 @@ final class Calibrator {
     private long idleSinceNanos;
     private long messagesBeforeIdle;
     private long heartbeatMillis = Long.MAX_VALUE;
-    private long shortestElectionMillis = Long.MAX_VALUE;
 
     /**
      * @param firstElectionMillis about how long the new cluster had no leader, in the nodes' time
@@ -85,12 +84,18 @@ final class Calibrator {
             phase = Phase.CUTTING;
             measureHeartbeat();
         }
-        measureElection();
+        List<Long> elections = elections();
         boolean canElect = cluster.nodes().size() >= 3 && cluster.whyNoLeader().isEmpty();
         boolean wasSlow =
                 !record.faults().isEmpty()
-                        && shortestElectionMillis / cluster.speed() > QUICK_CUT_MILLIS;
-        return canElect && !wasSlow && !hasSlowTimers() && record.faults().size() < CUTS
+                        && (elections.isEmpty()
+                                || elections.getFirst() / cluster.speed() > QUICK_CUT_MILLIS);
+        boolean agree = elections.size() >= 2 && elections.getLast() <= 2 * elections.getFirst();
+        return canElect
+                        && !wasSlow
+                        && !agree
+                        && !hasSlowTimers()
+                        && record.faults().size() < CUTS_MAX
                 ? cut()
                 : null;
     }
@@ -149,19 +154,29 @@ final class Calibrator {
         }
     }
 
-    private void measureElection() {
-        if (record.faults().isEmpty()) {
-            return;
+    /** Returns the times from each cut to the next leader, the shortest first. */
+    private List<Long> elections() {
+        List<Long> millis = new ArrayList<>();
+        for (RunRecord.FaultRecord cut : record.faults()) {
+            record.leaderChanges().stream()
+                    .filter(
+                            change ->
+                                    change.timeNanos() > cut.askedNanos
+                                            && !change.leader().equals(cut.leaderBefore))
+                    .findFirst()
+                    .ifPresent(
+                            change ->
+                                    millis.add((change.timeNanos() - cut.askedNanos) / 1_000_000));
         }
-        RunRecord.FaultRecord cut = record.faults().getLast();
-        for (RunRecord.LeaderChange change : record.leaderChanges()) {
-            if (change.timeNanos() > cut.askedNanos && !change.leader().equals(cut.leaderBefore)) {
-                shortestElectionMillis =
-                        Math.min(
-                                shortestElectionMillis,
-                                (change.timeNanos() - cut.askedNanos) / 1_000_000);
-            }
-        }
+        return millis.stream().sorted().toList();
+    }
+
+    /**
+     * Returns the lower median of sorted times. A long election may have needed two terms, and a
+     * short one may have begun before its cut.
+     */
+    static long usualElection(List<Long> millis) {
+        return Math.max(ELECTION_MILLIS_MIN, millis.get((millis.size() - 1) / 2));
     }
 
     /** Returns whether the cluster is so long without writes that nothing more can be measured. */
@@ -171,11 +186,11 @@ final class Calibrator {
 
     /** Guesses what was not measured, for example because the cluster has stalled. */
     Calibration result() {
-        measureElection();
+        List<Long> elections = elections();
         long electionMillis =
-                shortestElectionMillis == Long.MAX_VALUE
+                elections.isEmpty()
                         ? Math.max(FaultPlan.USUAL_ELECTION_MILLIS, firstElectionMillis)
-                        : Math.max(ELECTION_MILLIS_MIN, shortestElectionMillis);
+                        : usualElection(elections);
         return new Calibration(
                 electionMillis,
                 Math.min(heartbeatMillis, electionMillis),

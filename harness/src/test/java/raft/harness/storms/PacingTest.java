@@ -10,6 +10,7 @@ import raft.harness.cluster.ScaledClock;
 import raft.harness.plan.Load;
 
 import java.util.Collections;
+import java.util.List;
 
 /** Tests how the search spends its time: speeds, restarts and clusters side by side. */
 final class PacingTest {
@@ -88,6 +89,12 @@ final class PacingTest {
         accelerator.sawMessages(100);
         Collections.nCopies(20, 0.1).forEach(accelerator::saw);
         assertThat(clock.speed()).isEqualTo(2);
+    }
+
+    @Test
+    void oneOddElectionDoesNotDecideTheTimers() {
+        assertThat(Calibrator.usualElection(List.of(40L, 600L, 700L))).isEqualTo(600);
+        assertThat(Calibrator.usualElection(List.of(500L, 600L, 3_000L))).isEqualTo(600);
     }
 
     @Test
