@@ -35,8 +35,6 @@ public record ProgramSettings(
         Path folder,
         @Nullable Chapter chapter,
         boolean isRecorded) {
-    /** A network that delivers every message without delay. */
-    public static final SimOptions.Network PERFECT = new SimOptions.Network(0, 0, 0, 0, 0, 0);
 
     public ProgramSettings {
         nodes = List.copyOf(nodes);

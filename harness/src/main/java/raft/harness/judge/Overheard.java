@@ -4,17 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * What the messages between the nodes have shown.
  *
  * @param broken the rules that they break, oldest first
  * @param draft a draft of the file of names; "" if the lab needs no names
- * @param constellations how the logs stood to each other at the elections; only equality matters
  */
-public record Overheard(
-        Reading reading, List<Judgment> broken, String draft, Set<String> constellations) {
+public record Overheard(Reading reading, List<Judgment> broken, String draft) {
     /** The file in a run's folder that holds the draft. */
     public static final String DRAFT_FILE = "raft.names.draft";
 

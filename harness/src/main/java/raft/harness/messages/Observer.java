@@ -217,8 +217,7 @@ public final class Observer {
                         reading.notes(),
                         reading.unusedNames()),
                 heard.broken(),
-                "",
-                heard.constellations());
+                "");
     }
 
     /** Notes an answer to a client that is waiting for it. */

@@ -267,8 +267,7 @@ public final class RaftMessages {
         return new Overheard(
                 understanding.summary(encodings, problem, warnings, notes),
                 broken(),
-                understanding.draft(),
-                constellations.seen());
+                understanding.draft());
     }
 
     public Understanding understanding() {

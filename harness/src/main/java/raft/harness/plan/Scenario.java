@@ -99,7 +99,7 @@ public record Scenario(
         SimOptions options =
                 SimOptions.defaults(seed, members.size())
                         .withNames(members)
-                        .withNetwork(new SimOptions.Network(0, 0, 0, 0, 0, 0));
+                        .withNetwork(SimOptions.Network.PERFECT);
         return new Scenario(options, plan, 0, load.rate(), load.clients()).with(load);
     }
 

@@ -67,6 +67,9 @@ public record SimOptions(
             int lossPermille,
             int duplicatePermille,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) long exponentialNanos) {
+        /** A network that delivers every message without delay. */
+        public static final Network PERFECT = new Network(0, 0, 0, 0, 0, 0);
+
         /** Creates a network without exponential delays. */
         public Network(
                 long minNanos,

@@ -24,6 +24,7 @@ import raft.harness.faults.Needs;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Rules;
 import raft.harness.messages.MessageLog;
+import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
 import raft.harness.program.Message;
 import raft.harness.program.ProcessGuard;
@@ -56,7 +57,7 @@ class RealTimeClusterTest {
                                 List.of(nodes),
                                 1,
                                 true,
-                                ProgramSettings.PERFECT,
+                                SimOptions.Network.PERFECT,
                                 folder),
                         Needs.NONE,
                         ScaledClock.TRUE,

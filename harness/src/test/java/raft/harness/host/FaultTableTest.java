@@ -19,6 +19,7 @@ import raft.harness.docker.engine.ProjectFolder;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Needs;
 import raft.harness.launcher.Launcher;
+import raft.harness.plan.SimOptions;
 import raft.harness.plan.SimulatedFaults;
 import raft.harness.program.Contact;
 import raft.harness.program.Program;
@@ -81,7 +82,7 @@ final class FaultTableTest {
                         nodes,
                         1,
                         true,
-                        ProgramSettings.PERFECT,
+                        SimOptions.Network.PERFECT,
                         folder);
         try (Cluster cluster =
                 ProgramClusters.start(settings, Needs.ALL, ScaledClock.TRUE, _ -> {})) {

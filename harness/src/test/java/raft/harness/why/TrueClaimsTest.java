@@ -115,7 +115,7 @@ final class TrueClaimsTest {
                                             List.of("n1", "n2", "n3"),
                                             seed,
                                             false,
-                                            ProgramSettings.PERFECT,
+                                            SimOptions.Network.PERFECT,
                                             folder);
                             return watched(
                                     RealTimeCluster.start(

@@ -7,7 +7,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import raft.harness.bin.ProgramSettings;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.ScaledClock;
@@ -309,7 +308,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                                 raft.harness.run.Parameters.newRunId(),
                                 names,
                                 spareCount,
-                                usual.withNetwork(ProgramSettings.PERFECT),
+                                usual.withNetwork(SimOptions.Network.PERFECT),
                                 true,
                                 List.of(),
                                 plain ? Needs.NONE : Needs.ALL,

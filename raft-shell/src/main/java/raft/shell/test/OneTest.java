@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 
 /** One run of {@code ./raft test}. */
 final class OneTest {
-    /** Asking Git takes too long for each run . */
+    /** Asking Git takes too long for each run. */
     static final Supplier<String> VERSION = Suppliers.memoize(Home::version);
 
     final TestRequest request;

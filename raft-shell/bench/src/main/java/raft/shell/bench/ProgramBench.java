@@ -102,7 +102,7 @@ public final class ProgramBench {
         Path folder = Files.createTempDirectory("raftlab-bench");
         try (RealTimeCluster cluster =
                 RealTimeCluster.start(
-                        settings(folder, inFlight, false, ProgramSettings.PERFECT),
+                        settings(folder, inFlight, false, SimOptions.Network.PERFECT),
                         Needs.NONE,
                         ScaledClock.TRUE,
                         _ -> {})) {
