@@ -46,7 +46,7 @@ final class ArchitectureTest {
                         + " launcher",
                 "docker | faults cluster system protocol base client docker.engine host",
                 "plan | checker.history faults workload judge",
-                "coverage | judge",
+                "coverage | faults",
                 "links | faults plan",
                 "messages | cluster faults judge plan program",
                 "wire | cluster decode faults host judge links messages",

@@ -6,7 +6,7 @@ import raft.checker.history.Value;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Outcomes.Ending;
-import raft.harness.judge.Hard;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.messages.MessageLog;
 import raft.harness.program.JsonOperations;
 import raft.harness.program.Message;
@@ -116,7 +116,7 @@ final class ClientRequests {
                         : after(request.node);
         repeats.repeated(request);
         if (request.node.ready) {
-            cluster.observer.reach(Hard.REPEATED_WRITE);
+            cluster.observer.reach(CoverageGoal.REPEATED_WRITE);
             deliver(request.node, Message.of(request.client(), request.node.name(), request.body));
         }
     }

@@ -7,11 +7,12 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Inspection;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.LogWindow;
+import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
-import raft.harness.judge.Hard;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.RaftRules;
@@ -377,8 +378,18 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
     }
 
     @Override
-    public Set<Hard> reached() {
-        return observer.reached();
+    public MessageProgress messageProgress() {
+        return observer.progress();
+    }
+
+    @Override
+    public boolean hearsRaft() {
+        return observer.hearsRaft();
+    }
+
+    @Override
+    public void await(Set<Cue> cues) {
+        network.await(cues);
     }
 
     @Override

@@ -4,11 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Link;
-import raft.harness.judge.Hard;
 import raft.harness.links.LinkFaults;
 import raft.harness.messages.MessageLog;
 import raft.harness.messages.Observer;
@@ -51,7 +51,7 @@ final class ProgramNetwork {
     private final Map<Link, Long> sentCounts = new HashMap<>();
     private final Deque<Runnable> stopped = new ArrayDeque<>();
 
-    /** Null unless the run has a paced plan. */
+    /** Null unless the run's plan waits for messages. */
     private @Nullable Set<Cue> awaited;
 
     private long messageCount;
@@ -132,7 +132,10 @@ final class ProgramNetwork {
         List<Completion.Heard> cues =
                 awaited == null ? List.of() : observer.heard(message, awaited);
         cluster.completions.addAll(cues);
-        if (cues.stream().anyMatch(heard -> heard.cue().meetsFault())) {
+        // Time travel repeats a run without its cues, so in virtual time they must not stop a
+        // message.
+        if (!settings.abilities().steps()
+                && cues.stream().anyMatch(heard -> heard.cue().meetsFault())) {
             stopped.add(() -> cross(from, to, message));
         } else {
             cross(from, to, message);
@@ -185,7 +188,7 @@ final class ProgramNetwork {
                             + delay(Keyed.part(draw, 3))
                             + Keyed.between(Keyed.part(draw, 5), 0, late);
             record(message, now + delay, now + second);
-            observer.reach(Hard.DUPLICATE);
+            observer.reach(CoverageGoal.DUPLICATE);
             cluster.later(delay, delivery(to, message));
             cluster.later(second, delivery(to, message));
         } else {
@@ -235,7 +238,6 @@ final class ProgramNetwork {
     String change(ActiveFault fault, boolean injects) {
         if (fault.kind().equals(FaultKind.PARTITION_BARE_MAJORITY.label())) {
             bareCount += injects ? 1 : -1;
-            observer.bareMajority(injects);
         }
         return injects ? inject(fault) : heal(fault);
     }

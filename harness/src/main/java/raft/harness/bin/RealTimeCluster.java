@@ -3,9 +3,7 @@ package raft.harness.bin;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Completion;
-import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.ScaledClock;
-import raft.harness.faults.Cue;
 import raft.harness.faults.Needs;
 import raft.harness.files.OutputTimes;
 import raft.harness.judge.Judgment;
@@ -20,7 +18,6 @@ import raft.harness.program.ProcessStates;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -191,21 +188,6 @@ public final class RealTimeCluster extends ProgramCluster {
     @Override
     public String whyNotFast() {
         return machines.whyNotFast();
-    }
-
-    @Override
-    public MessageProgress messageProgress() {
-        return observer.progress();
-    }
-
-    @Override
-    public boolean hearsRaft() {
-        return observer.hearsRaft();
-    }
-
-    @Override
-    public void await(Set<Cue> cues) {
-        network.await(cues);
     }
 
     @Override

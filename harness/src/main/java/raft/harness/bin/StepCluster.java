@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.LogWindow;
 import raft.harness.coverage.Coverage;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.files.OutputTimes;
-import raft.harness.judge.Hard;
 import raft.harness.messages.NodeState;
 import raft.harness.messages.StepRules;
 import raft.harness.plan.Keyed;
@@ -204,7 +204,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
         if (answer.problem().equals(StepNode.KILLED)) {
             // The lab does not know what the program saved before it was killed.
             seat(node).mustRecover = false;
-            observer.reach(Hard.KILLED_WHILE_SAVING);
+            observer.reach(CoverageGoal.KILLED_WHILE_SAVING);
             kill(node);
         } else if (!answer.problem().isEmpty()) {
             broken(node.name(), answer.problem());
@@ -288,7 +288,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
             // nothing.
             seat(node).mustRecover = false;
             rules.mayForget(node.name());
-            observer.reach(Hard.UNSYNCED_LOST);
+            observer.reach(CoverageGoal.UNSYNCED_LOST);
         }
         return lost;
     }
@@ -447,9 +447,7 @@ public class StepCluster extends ProgramCluster implements Steppable {
 
     @Override
     public Coverage coverage() {
-        Coverage coverage = new Coverage(List.of(), List.of());
-        reached().forEach(coverage::reached);
-        return coverage;
+        return new Coverage();
     }
 
     /**

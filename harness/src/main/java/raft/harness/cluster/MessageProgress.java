@@ -1,5 +1,7 @@
 package raft.harness.cluster;
 
+import raft.harness.faults.GoalCounts;
+
 import java.util.Set;
 
 /**
@@ -17,6 +19,8 @@ public record MessageProgress(
         long firstCandidacyMillis,
         boolean breaksRule,
         boolean isNearlyFull,
-        Set<String> constellations) {
-    public static final MessageProgress NONE = new MessageProgress(0, 0, false, false, Set.of());
+        Set<String> constellations,
+        GoalCounts goals) {
+    public static final MessageProgress NONE =
+            new MessageProgress(0, 0, false, false, Set.of(), new GoalCounts());
 }

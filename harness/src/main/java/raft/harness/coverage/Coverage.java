@@ -1,18 +1,21 @@
 package raft.harness.coverage;
 
-import raft.harness.judge.Hard;
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.GoalCounts;
 
 import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /**
  * Counts which situations the runs have reached. Not thread-safe.
@@ -56,12 +59,23 @@ public final class Coverage {
     private final List<String> roles;
     private final List<String> messages;
     private final long[] cells;
-    private final Set<Hard> hard = EnumSet.noneOf(Hard.class);
+    private final GoalCounts goals = new GoalCounts();
+
+    /** See {@link raft.harness.cluster.MessageProgress#constellations}. */
+    private final Set<String> constellations = new HashSet<>();
+
+    /** For each goal that more runs would not reach, what it needs. */
+    private final Map<CoverageGoal, String> remedies = new EnumMap<>(CoverageGoal.class);
 
     /** For each kind of operation of the workloads, whether one succeeded. */
     private final Map<String, Boolean> operations = new TreeMap<>();
 
     private final long[] sometimes = new long[Sometimes.values().length];
+
+    /** Creates the coverage of a user's nodes, which has no cells. */
+    public Coverage() {
+        this(List.of(), List.of());
+    }
 
     /**
      * @param roles names of the roles
@@ -81,9 +95,13 @@ public final class Coverage {
             coverage.sometimes[situation.ordinal()] =
                     document.path("sometimes").path(situation.words()).asLong(0);
         }
-        Stream.of(Hard.values())
-                .filter(one -> names(document.path("hard")).contains(one.label()))
-                .forEach(coverage::reached);
+        Map<String, Long> counts = new HashMap<>();
+        // Earlier releases have only this list.
+        names(document.path("hard")).forEach(label -> counts.put(label, 1L));
+        document.path("situations")
+                .forEachEntry((label, count) -> counts.put(label, count.asLong()));
+        coverage.goals.addAll(GoalCounts.of(counts));
+        coverage.advise(goal -> document.path("needs").path(goal.label()).asString(""));
         document.path("operations")
                 .forEachEntry((kind, succeeded) -> coverage.tried(kind, succeeded.asBoolean()));
         for (int i = 0; i < coverage.cells.length; i++) {
@@ -112,9 +130,29 @@ public final class Coverage {
         sometimes[situation.ordinal()]++;
     }
 
-    /** Notes a situation of a user's program. */
-    public void reached(Hard situation) {
-        hard.add(situation);
+    public void reached(Set<String> states) {
+        constellations.addAll(states);
+    }
+
+    public int constellationCount() {
+        return constellations.size();
+    }
+
+    /**
+     * @param needs returns what a missing goal needs, or "" if more runs may reach it
+     */
+    public void advise(Function<CoverageGoal, String> needs) {
+        for (CoverageGoal goal : CoverageGoal.values()) {
+            remedies.put(goal, goals.count(goal) > 0 ? "" : needs.apply(goal));
+        }
+    }
+
+    String remedy(CoverageGoal goal) {
+        return remedies.getOrDefault(goal, "");
+    }
+
+    public boolean isOfOwnNode() {
+        return cells.length > 0;
     }
 
     /** Notes whether a kind of operation succeeded in a run. */
@@ -130,8 +168,8 @@ public final class Coverage {
                 .toList();
     }
 
-    public Set<Hard> hard() {
-        return Set.copyOf(hard);
+    public GoalCounts goals() {
+        return goals;
     }
 
     /** Adds the coverage of another run. It must have the same roles and messages. */
@@ -140,7 +178,10 @@ public final class Coverage {
             throw new IllegalArgumentException(
                     "the two coverages have different roles or messages");
         }
-        hard.addAll(other.hard);
+        goals.addAll(other.goals);
+        constellations.addAll(other.constellations);
+        other.remedies.forEach(
+                (goal, need) -> remedies.merge(goal, need, (own, _) -> need.isEmpty() ? "" : own));
         other.operations.forEach(this::tried);
         for (int i = 0; i < cells.length; i++) {
             cells[i] += other.cells[i];
@@ -183,15 +224,6 @@ public final class Coverage {
         return never;
     }
 
-    /**
-     * Returns the lines of {@link #counts}, and one line for each situation that never occurred.
-     */
-    public List<String> words() {
-        List<String> lines = counts();
-        never().forEach(situation -> lines.add("  never: " + situation.words()));
-        return lines;
-    }
-
     /** Returns two lines: how many cells and how many rare situations were reached. */
     public List<String> counts() {
         List<Sometimes> never = never();
@@ -230,8 +262,13 @@ public final class Coverage {
         document.put("roles", roles);
         document.put("messages", messages);
         document.put("sometimes", situations);
-        if (!hard.isEmpty()) {
-            document.put("hard", hard.stream().map(Hard::label).toList());
+        if (!isOfOwnNode()) {
+            Map<String, String> needs = new LinkedHashMap<>();
+            remedies.forEach((goal, need) -> needs.put(goal.label(), need));
+            needs.values().removeIf(String::isEmpty);
+            document.put("hard", goals.reached().stream().map(CoverageGoal::label).toList());
+            document.put("situations", goals.byLabel());
+            document.put("needs", needs);
         }
         if (!operations.isEmpty()) {
             document.put("operations", operations);

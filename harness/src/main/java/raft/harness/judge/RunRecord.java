@@ -145,6 +145,9 @@ public final class RunRecord {
         }
     }
 
+    /** How many leaders were replaced before any write had succeeded under them. */
+    long briefLeaderCount;
+
     public long workloadNanos;
     public Tally finalReads = Tally.NOT_BEGUN;
     public Tally finalWrites = Tally.NOT_BEGUN;
@@ -413,6 +416,10 @@ public final class RunRecord {
      */
     public void elected(long nanos, String node, long term) {
         Predicate<LeaderChange> isSame = one -> one.term() == term && one.leader().equals(node);
+        LeaderChange last = leaderChanges.isEmpty() ? null : leaderChanges.getLast();
+        if (last != null && term > last.term() && lastWriteNanos < last.timeNanos()) {
+            briefLeaderCount++;
+        }
         if (leaderChanges.stream().filter(isSame).noneMatch(one -> one.timeNanos() <= nanos)) {
             leaderChanges.removeIf(isSame);
             leaderChanges.add(new LeaderChange(nanos, node, term));

@@ -1,9 +1,7 @@
 package raft.harness.judge;
 
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.Set;
 
 /** A cluster that can see the state of its nodes and checks rules across them after every step. */
 public interface SelfChecking {
@@ -18,11 +16,4 @@ public interface SelfChecking {
 
     /** Lets the cluster run on after the workload, to check that it recovers. */
     default void demandLiveness() throws InterruptedException {}
-
-    /**
-     * Returns the hard situations that have occurred, or null if this cluster does not count them.
-     */
-    default @Nullable Set<Hard> reached() {
-        return null;
-    }
 }

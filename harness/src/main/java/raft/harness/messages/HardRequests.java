@@ -2,7 +2,7 @@ package raft.harness.messages;
 
 import com.google.common.collect.MapMaker;
 
-import raft.harness.judge.Hard;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.program.JsonOperations;
 import raft.harness.program.Message;
 
@@ -10,10 +10,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** Notices the {@link Hard} situations in which a client's request reaches a node. */
+/** Notices the {@link CoverageGoal} situations in which a client's request reaches a node. */
 final class HardRequests {
     private final List<ObservedNode> nodes;
-    private final HardSituations hard;
+    private final GoalCounter hard;
 
     /** The commit index of each node when it was last elected, or -1; indexed by node number. */
     private final long[] commitAtElection;
@@ -25,7 +25,7 @@ final class HardRequests {
     private final Map<Message, Boolean> forwarded =
             new MapMaker().weakKeys().concurrencyLevel(1).makeMap();
 
-    HardRequests(List<ObservedNode> nodes, HardSituations hard) {
+    HardRequests(List<ObservedNode> nodes, GoalCounter hard) {
         this.nodes = nodes;
         this.hard = hard;
         this.commitAtElection = new long[nodes.size()];
@@ -51,16 +51,16 @@ final class HardRequests {
         boolean isRead = message.type().equals("read");
         handlesWrite[node.number] = isRequest && !isRead;
         if (Boolean.TRUE.equals(forwarded.replace(message, true))) {
-            hard.reach(Hard.REPEATED_WRITE);
+            hard.reach(CoverageGoal.REPEATED_WRITE);
         }
         long term = node.termAsLeader();
         if (!isRead || term < 0) {
             return;
         }
         if (nodes.stream().anyMatch(other -> other.termAsLeader() > term)) {
-            hard.reach(Hard.READ_AT_OLD_LEADER);
+            hard.reach(CoverageGoal.READ_AT_OLD_LEADER);
         } else if (node.state.commit() == commitAtElection[node.number]) {
-            hard.reach(Hard.READ_AT_NEW_LEADER);
+            hard.reach(CoverageGoal.READ_AT_NEW_LEADER);
         }
     }
 }

@@ -58,7 +58,7 @@ public final class NodeState {
     private boolean reports;
 
     private boolean reportsLog;
-    private boolean hasOverwritten;
+    private long overwriteCount;
 
     /** Whether {@link #log} ends where the program's log ends. */
     private boolean knowsLog = true;
@@ -135,9 +135,9 @@ public final class NodeState {
         return log.lines();
     }
 
-    /** Returns whether an entry of the log was ever replaced by one of another term. */
-    boolean hasOverwritten() {
-        return hasOverwritten;
+    /** Returns how often entries of the log were replaced by those of another term. */
+    long overwriteCount() {
+        return overwriteCount;
     }
 
     public long lastIndex() {
@@ -405,8 +405,9 @@ public final class NodeState {
     /** Replaces the log from this index on. */
     private void log(long from, List<LogLine> entries, long millis) {
         long replaced = termAt(from);
-        hasOverwritten |=
-                replaced >= 0 && !entries.isEmpty() && entries.getFirst().term() != replaced;
+        if (replaced >= 0 && !entries.isEmpty() && entries.getFirst().term() != replaced) {
+            overwriteCount++;
+        }
         log.endBefore(from);
         for (LogLine added : entries) {
             log.add(added);

@@ -10,8 +10,8 @@ import raft.harness.cluster.LogWindow;
 import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Transition;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Cue;
-import raft.harness.judge.Hard;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.RaftRules;
@@ -26,8 +26,8 @@ import java.util.Set;
 
 /**
  * Follows a cluster of programs by its messages, and answers questions about the cluster: which
- * node leads, what the logs hold, and which {@link Hard} situations the run has reached. It never
- * changes the run.
+ * node leads, what the logs hold, and which {@link CoverageGoal} situations the run has reached. It
+ * never changes the run.
  */
 public final class Observer {
     private final List<ObservedNode> nodes;
@@ -40,12 +40,11 @@ public final class Observer {
 
     private final Traffic traffic;
 
-    private final HardSituations hard = new HardSituations();
     private final HardRequests hardRequests;
     private final AppliedStates appliedStates;
 
     private long writtenCount;
-    private long writtenBeforeBare;
+    private long electionCount;
 
     /**
      * @param rules collects the rules that the nodes' reports break
@@ -61,9 +60,10 @@ public final class Observer {
             Runnable onElection) {
         this.nodes = List.copyOf(nodes);
         this.onElection = onElection;
-        this.hardRequests = new HardRequests(this.nodes, hard);
+
         this.appliedStates = new AppliedStates(rules);
         this.raftMessages = new RaftMessages(names, true);
+        this.hardRequests = new HardRequests(this.nodes, raftMessages.goals);
         if (!keepsState) {
             nodes.forEach(raftMessages::mayForget);
         }
@@ -131,9 +131,11 @@ public final class Observer {
      */
     public void arrives(ObservedNode to, Message message, long electionCount) {
         // The votes for a leader and its first messages are sent just before the lab counts it.
-        if (hard.electionCount() - electionCount > 1
-                || message.body().path("term").asLong(Long.MAX_VALUE) < to.state.term()) {
-            hard.reach(Hard.OLD_MESSAGE);
+        boolean isOld =
+                this.electionCount - electionCount > 1
+                        || message.body().path("term").asLong(Long.MAX_VALUE) < to.state.term();
+        if (isOld && !hearsRaft()) {
+            reach(CoverageGoal.OLD_MESSAGE);
         }
     }
 
@@ -148,7 +150,7 @@ public final class Observer {
         if (said != null) {
             raftMessages.arrived(said);
             if (said.rpcs.stream().anyMatch(rpc -> rpc.kind == Kind.SNAPSHOT)) {
-                hard.gotSnapshot(said.to);
+
                 appliedStates.offered(said.to);
             }
         }
@@ -225,21 +227,14 @@ public final class Observer {
         writtenCount += answer.type().matches("write_ok|cas_ok|txn_ok") ? 1 : 0;
     }
 
-    /** Notes the start or the end of a partition that leaves only a bare majority. */
-    public void bareMajority(boolean begins) {
-        if (!begins && writtenCount > writtenBeforeBare) {
-            hard.reach(Hard.BARE_MAJORITY);
-        }
-        writtenBeforeBare = writtenCount;
-    }
-
     /** Notes a situation that messages do not show. */
-    public void reach(Hard situation) {
-        hard.reach(situation);
+    public void reach(CoverageGoal situation) {
+        raftMessages.goals.reach(situation);
     }
 
     private void elected(ObservedNode leader, long term) {
-        hard.elected(leader, term, writtenCount);
+        electionCount++;
+        raftMessages.goals.elected(leader, term);
         hardRequests.elected(leader);
         onElection.run();
     }
@@ -267,7 +262,7 @@ public final class Observer {
 
     /** Returns how many leaders have been elected. */
     public long electionCount() {
-        return hard.electionCount();
+        return electionCount;
     }
 
     /** Returns the number of writes that nodes have answered with success. */
@@ -307,16 +302,5 @@ public final class Observer {
             found.addAll(node.state.transitionsAfter(last == null ? 0 : last.number()));
         }
         return found;
-    }
-
-    public Set<Hard> reached() {
-        Set<Hard> reached = hard.reached();
-        if (nodes.stream().anyMatch(node -> node.life > 1)) {
-            reached.add(Hard.RESTART);
-        }
-        if (nodes.stream().anyMatch(node -> node.state.hasOverwritten())) {
-            reached.add(Hard.OVERWRITTEN);
-        }
-        return reached;
     }
 }

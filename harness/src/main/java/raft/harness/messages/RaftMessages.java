@@ -28,6 +28,7 @@ public final class RaftMessages {
             Math.min(96 << 20, Runtime.getRuntime().maxMemory() / 16);
     private static final int CORRECTIONS_MAX = 40;
 
+    final GoalCounter goals = new GoalCounter();
     private final Function<Dialect, RuleCheck> checks;
     private final MessageTrace trace;
     private final Constellations constellations = new Constellations();
@@ -127,6 +128,7 @@ public final class RaftMessages {
                 understanding.see(rpc);
                 reports.sent(rpc);
                 said.from.state.sent(rpc);
+                goals.sent(rpc);
                 if (firstCandidacyMillis == 0 && rpc.kind == Kind.VOTE_REQUEST) {
                     firstCandidacyMillis = said.millis;
                 }
@@ -147,6 +149,7 @@ public final class RaftMessages {
             eventCount++;
             trace.arrived(said, life);
             check.arrived(said, life);
+            said.rpcs.forEach(goals::arrived);
         }
     }
 
@@ -200,7 +203,8 @@ public final class RaftMessages {
                 firstCandidacyMillis,
                 !brokenSoFar().isEmpty(),
                 trace.isNearlyFull(),
-                constellations.seen());
+                constellations.seen(),
+                goals.counts(check.reading));
     }
 
     private Retrial.Result retrial() {

@@ -1,6 +1,12 @@
 package raft.harness.report;
 
+import raft.harness.faults.CoverageGoal;
+
+import tools.jackson.databind.JsonNode;
+
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The part of a page that says what the messages between nodes have shown. */
 public final class MessagesPart {
@@ -12,5 +18,25 @@ public final class MessagesPart {
             return "";
         }
         return "<pre class=\"reading\">" + Html.text(String.join("\n", lines)) + "</pre>";
+    }
+
+    /** Returns the HTML for {@link Results#situations}, or "" if there are none. */
+    static String ofGoals(JsonNode counts) {
+        String items =
+                Stream.of(CoverageGoal.values())
+                        .filter(goal -> counts.has(goal.label()))
+                        .map(
+                                goal ->
+                                        "<li>"
+                                                + goal.words()
+                                                + ": "
+                                                + counts.path(goal.label()).asLong(0)
+                                                + "</li>")
+                        .collect(Collectors.joining());
+        return items.isEmpty()
+                ? ""
+                : "<details><summary>Hard situations in this run</summary><ul>"
+                        + items
+                        + "</ul></details>";
     }
 }

@@ -325,6 +325,7 @@ public final class ReportPage {
         if (messages != null && run.results().path("operations").asLong(0) > 0) {
             out.append(MessagesPart.of(messages.lines()));
         }
+        out.append(MessagesPart.ofGoals(run.results().path("situations")));
         return out.toString();
     }
 

@@ -55,6 +55,7 @@ import java.util.Map;
  * @param waived the promises that the run left out
  * @param onlyStaleReads whether a wrong history of registers is right without the reads that may be
  *     old; null for other histories
+ * @param situations see {@link raft.harness.faults.GoalCounts#byLabel}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Results(
@@ -89,7 +90,8 @@ public record Results(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> selfTest,
         Overheard.@Nullable Reading messages,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> waived,
-        @Nullable Boolean onlyStaleReads) {
+        @Nullable Boolean onlyStaleReads,
+        Map<String, Long> situations) {
 
     /** Returns the indexes of an explanation's events, or null if there is no explanation. */
     public static @Nullable List<Long> eventsOf(Verdict.@Nullable Explanation why) {

@@ -58,6 +58,7 @@ final class RunResults {
             Overheard.@Nullable Reading messages,
             List<String> waived,
             @Nullable Boolean onlyStaleReads,
+            Map<String, Long> situations,
             double secondsToFirstOperation,
             double checkSeconds) {}
 
@@ -182,7 +183,8 @@ final class RunResults {
                 run.selfTest,
                 run.messages,
                 run.waived,
-                run.onlyStaleReads);
+                run.onlyStaleReads,
+                run.situations);
     }
 
     private Map<String, Map<String, Long>> counts() {

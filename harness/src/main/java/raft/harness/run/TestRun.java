@@ -21,6 +21,7 @@ import raft.harness.cluster.Offer;
 import raft.harness.cluster.SlowStep;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultPlan;
+import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
 import raft.harness.files.FileFormat;
 import raft.harness.files.Scrubber;
@@ -33,6 +34,7 @@ import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.NodeLogs;
 import raft.harness.judge.Outcome;
+import raft.harness.judge.ReachedGoals;
 import raft.harness.judge.Rules;
 import raft.harness.judge.RunRecord;
 import raft.harness.judge.SavedFinding;
@@ -172,6 +174,7 @@ public final class TestRun {
     /** Whether a violation ended the run before its time. */
     private boolean endedEarly;
 
+    private GoalCounts goals = new GoalCounts();
     private List<Exit> exits = List.of();
     private List<String> warnings = List.of();
 
@@ -590,6 +593,7 @@ public final class TestRun {
         } finally {
             judgments.addAll(nodes.findings(record));
             mustProgress &= !cluster.mayRightlyStall();
+            goals = ReachedGoals.of(record, cluster);
             exits = cluster.exits();
             warnings = cluster.warnings();
             appendAll(reads.rest(), history);
@@ -682,6 +686,7 @@ public final class TestRun {
                                                 .map(Promise::label)
                                                 .toList(),
                                         onlyStaleReads(history, decision.checked(), budget),
+                                        goals.byLabel(),
                                         secondsToFirstOperation,
                                         checkSeconds));
         keepRawAnswers(history, decision.checked());

@@ -10,9 +10,7 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Needs;
 import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
-import raft.harness.judge.Hard;
 import raft.harness.judge.Rules;
-import raft.harness.judge.SelfChecking;
 import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Policy;
@@ -38,7 +36,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** One run of a subject, for a test or for a search: starts it, and saves how to repeat it. */
@@ -112,13 +109,6 @@ public final class SubjectRun {
                             + "; free some space, or choose another folder with --store",
                     e);
         }
-    }
-
-    /** Returns the hard situations of the finished run, or null if they were not counted. */
-    public @Nullable Set<Hard> reached() {
-        return started instanceof SelfChecking checked && settings.members().size() > 1
-                ? checked.reached()
-                : null;
     }
 
     /**

@@ -14,6 +14,7 @@ import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
 import raft.harness.judge.Judgment;
 import raft.harness.judge.Overheard;
+import raft.harness.judge.ReachedGoals;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.Scenario;
 import raft.harness.run.Interpreter;
@@ -99,6 +100,8 @@ public final class SimRun {
                 brokenAfterwards = !cluster.brokenRules().isEmpty();
             }
             Coverage coverage = cluster.coverage();
+            coverage.goals().addAll(ReachedGoals.of(record, cluster));
+            coverage.reached(cluster.messageProgress().constellations());
             noteOperations(coverage, functions, workload.functions(), record);
             return judge(scenario, cluster, events, record, coverage, brokenAfterwards);
         } catch (InterruptedException e) {

@@ -210,7 +210,8 @@ public final class Wiretap implements Eavesdropper {
                     read.firstCandidacyMillis(),
                     read.breaksRule(),
                     read.isNearlyFull() || recording.isNearlyFull(),
-                    read.constellations());
+                    read.constellations(),
+                    read.goals());
         }
     }
 

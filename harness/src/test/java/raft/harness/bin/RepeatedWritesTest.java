@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultPlan;
-import raft.harness.judge.Hard;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
@@ -150,7 +150,7 @@ final class RepeatedWritesTest {
 
         assertThat(result.judgment().words()).isEmpty();
         assertThat(copyCount).isGreaterThan(10);
-        assertThat(result.coverage().hard()).contains(Hard.REPEATED_WRITE);
+        assertThat(result.coverage().goals().reached()).contains(CoverageGoal.REPEATED_WRITE);
         assertThat(warnings).isEmpty();
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-import raft.harness.judge.Hard;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.judge.RaftRules;
 import raft.harness.program.Message;
 
@@ -50,25 +50,26 @@ final class HardSituationsTest {
         ask(n1, "read");
         step(n1, "'commit':2");
         ask(n1, "read");
-        assertThat(observer.reached()).isEmpty();
+        assertThat(observer.progress().goals().reached()).isEmpty();
 
         step(n2, "'role':'leader','term':2,'commit':1");
         ask(n1, "read");
-        assertThat(observer.reached())
-                .contains(Hard.READ_AT_OLD_LEADER)
-                .doesNotContain(Hard.READ_AT_NEW_LEADER);
+        assertThat(observer.progress().goals().reached())
+                .contains(CoverageGoal.READ_AT_OLD_LEADER)
+                .doesNotContain(CoverageGoal.READ_AT_NEW_LEADER);
         ask(n2, "read");
-        assertThat(observer.reached()).contains(Hard.READ_AT_NEW_LEADER);
+        assertThat(observer.progress().goals().reached()).contains(CoverageGoal.READ_AT_NEW_LEADER);
     }
 
     @Test
     void snapshotAndThenLeadership() {
         step(n1, "'role':'leader','term':1");
         observer.received(send(n1, n2, "'type':'install_snapshot','term':1"));
-        assertThat(observer.reached()).containsExactly(Hard.SNAPSHOT);
+        assertThat(observer.progress().goals().reached()).containsExactly(CoverageGoal.SNAPSHOT);
 
         step(n2, "'role':'leader','term':2");
-        assertThat(observer.reached()).contains(Hard.LEADS_AFTER_SNAPSHOT);
+        assertThat(observer.progress().goals().reached())
+                .contains(CoverageGoal.LEADS_AFTER_SNAPSHOT);
     }
 
     @Test
@@ -79,9 +80,10 @@ final class HardSituationsTest {
         ask(n2, "write");
         Message write = send(n2, n1, "'type':'relay'");
         List.of(read, read, write).forEach(message -> observer.received(message));
-        assertThat(observer.reached()).isEmpty();
+        assertThat(observer.progress().goals().reached()).isEmpty();
 
         observer.received(write);
-        assertThat(observer.reached()).containsExactly(Hard.REPEATED_WRITE);
+        assertThat(observer.progress().goals().reached())
+                .containsExactly(CoverageGoal.REPEATED_WRITE);
     }
 }

@@ -224,7 +224,8 @@ final class ImportCommand implements Callable<Integer> {
                 List.of(),
                 null,
                 List.of(),
-                null);
+                null,
+                Map.of());
     }
 
     private static Results.FaultResult fault(FaultSpan span) {

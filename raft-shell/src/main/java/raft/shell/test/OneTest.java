@@ -9,7 +9,6 @@ import raft.checker.history.TxnStep;
 import raft.harness.cluster.Cluster;
 import raft.harness.files.Secrets;
 import raft.harness.judge.Gate;
-import raft.harness.judge.Hard;
 import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
 import raft.harness.report.Results;
@@ -25,7 +24,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -113,11 +111,6 @@ final class OneTest {
                         ? members
                         : members.subList(0, 3);
         return new OneTest(request, settings.with(nodes, settings.seed() + number));
-    }
-
-    /** Returns the hard situations of the finished run, or null if they were not counted. */
-    @Nullable Set<Hard> reached() {
-        return run.reached();
     }
 
     private Cluster start(Setup setup, Stopping stop) throws IOException {

@@ -12,8 +12,8 @@ import picocli.CommandLine.Spec;
 
 import raft.harness.bin.ProgramRuns;
 import raft.harness.coverage.Coverage;
+import raft.harness.coverage.CoverageSummary;
 import raft.harness.files.ShellWords;
-import raft.harness.judge.Hard;
 import raft.harness.judge.Rules;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.Seed;
@@ -44,7 +44,6 @@ import raft.shell.subject.ProgramOptions;
 import raft.shell.subject.ProjectFile;
 import raft.shell.subject.RunOptions;
 import raft.shell.subject.SubjectOptions;
-import raft.shell.view.TextLines;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -537,7 +536,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         Coverage coverage = totals.coverage();
         boolean incomplete = false;
         if (coverage != null && !programs.isGiven()) {
-            coverage.words().forEach(this::print);
+
             incomplete =
                     bug == null
                             && totals.seedCount() >= ENOUGH_SEEDS
@@ -549,15 +548,8 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
                                 + " of them");
             }
         }
-        if (coverage != null && programs.isGiven() && totals.failureCount() == 0) {
-            Hard.lines(coverage.hard())
-                    .forEach(
-                            line ->
-                                    TextLines.wrap(
-                                                    line.startsWith(" ") ? "  " : "",
-                                                    line,
-                                                    Integer.getInteger("raft.terminal.columns", 80))
-                                            .forEach(this::print));
+        if (coverage != null) {
+            CoverageSummary.lines(coverage, "search longer").forEach(this::print);
         }
         SimOutput.printWrapped(spec.commandLine().getOut(), totals.messages().lines());
         if (!missing.isEmpty()) {

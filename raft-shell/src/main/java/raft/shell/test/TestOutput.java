@@ -4,10 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 
+import raft.harness.coverage.Coverage;
+import raft.harness.coverage.CoverageSummary;
 import raft.harness.faults.FaultChoice;
+import raft.harness.faults.GoalCounts;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.CoverageTotals;
-import raft.harness.judge.Hard;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Settings;
 import raft.harness.report.Comparison;
@@ -15,6 +17,7 @@ import raft.harness.report.Explained;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
+import raft.harness.search.CoverageAdvisor;
 import raft.harness.search.ScenarioFile;
 import raft.harness.subject.Subject;
 import raft.shell.command.ExitStatus;
@@ -29,7 +32,6 @@ import tools.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 
 /** What {@code ./raft test} prints: results on standard output, and all else on standard error. */
 record TestOutput(CommandLine command, @Nullable Session session, OutputForm form) {
@@ -99,9 +101,11 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
                                     + " fresh-reads.");
                 }
             }
-            Set<Hard> reached = test.reached();
-            if (status == ExitStatus.VALID && reached != null && !results.faults().isEmpty()) {
-                Hard.lines(reached).forEach(line -> say(out, line));
+            if (status == ExitStatus.VALID
+                    && program != null
+                    && test.settings.members().size() > 1
+                    && !results.faults().isEmpty()) {
+                coverageLines(test, results).forEach(out::println);
             }
             String more =
                     status == ExitStatus.VALID && isLastTest && advice != null
@@ -138,6 +142,19 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
             err.println("raft: the explanation crashed, please report it: " + e);
             return null;
         }
+    }
+
+    private static List<String> coverageLines(OneTest test, Results results) {
+        Coverage coverage = new Coverage();
+        coverage.goals().addAll(GoalCounts.of(results.situations()));
+        var advisor =
+                new CoverageAdvisor(
+                        test.request.subject(),
+                        test.settings.members().size(),
+                        test.settings.asked().waived(),
+                        coverage.goals());
+        coverage.advise(advisor::needs);
+        return CoverageSummary.lines(coverage, "a search may");
     }
 
     private int columns() {

@@ -6,6 +6,7 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.coverage.Coverage;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
 import raft.harness.judge.Judgment;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A recording of a whole simulated run. It lists every request to the cluster, with its time.
@@ -136,6 +138,16 @@ public record Recorded(
         @Override
         public boolean mayHaveOtherVoters() {
             return inner.mayHaveOtherVoters();
+        }
+
+        @Override
+        public boolean hearsRaft() {
+            return inner.hearsRaft();
+        }
+
+        @Override
+        public void await(Set<Cue> cues) {
+            inner.await(cues);
         }
 
         @Override
