@@ -50,22 +50,13 @@ final class ProcessFaults {
     static Map<FaultKind, String> impossible(
             Abilities abilities, boolean killsAll, Function<FaultAction, String> ofMachines) {
         boolean forgets = !abilities.disk() && !killsAll;
-        Map<FaultKind, String> impossible =
-                FaultKind.impossible(
-                        action ->
-                                forgets && ends(action)
-                                        ? "the program does not say that it saves its state, so a"
-                                                + " kill could lose all data; '--faults kill' kills"
-                                                + " it anyway"
-                                        : reason(action, ofMachines));
-        if (abilities.steps()) {
-            List.of(FaultKind.PACKETS_LATE_IN, FaultKind.PACKETS_LATE_OUT)
-                    .forEach(
-                            kind ->
-                                    impossible.put(
-                                            kind, "in virtual time, use packets-hold-leader"));
-        }
-        return impossible;
+        return FaultKind.impossible(
+                action ->
+                        forgets && ends(action)
+                                ? "the program does not say that it saves its state, so a"
+                                        + " kill could lose all data; '--faults kill' kills"
+                                        + " it anyway"
+                                : reason(action, ofMachines));
     }
 
     private static boolean ends(FaultAction action) {

@@ -1,10 +1,11 @@
 package raft.harness.bin;
 
+import com.google.common.collect.Sets;
+
 import raft.harness.cluster.Transition;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
-import raft.harness.faults.Storm;
 import raft.harness.faults.Trigger;
 import raft.harness.files.FileTools;
 import raft.harness.judge.Judgment;
@@ -13,6 +14,7 @@ import raft.harness.plan.Chapter;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Keyed.Purpose;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.ScenarioGenerator;
 import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
 import raft.harness.program.NodeProcess;
@@ -29,49 +31,22 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 
 /** Runs a program many times in virtual time. Each run can be repeated from its scenario. */
 public final class ProgramRuns {
-    /**
-     * How long clients wait for an answer. The time is short, so that clients soon give up on an
-     * old leader and write through the new one. Only then can the old leader return a stale read.
-     */
-    public static final long TIMEOUT_NANOS = 500_000_000;
 
     /** The length of a run in a search. Many short runs find more than a few long ones. */
     public static final int SEARCH_MILLIS = 5_000;
 
     static final String DIFFERENTLY = "answered line ";
 
-    /**
-     * Most bugs need changes of the leader, not many operations. Some need a follower that lacks a
-     * long part of the log.
-     */
-    private static final List<Double> RATES =
-            List.of(10.0, 10.0, 20.0, 20.0, 20.0, 40.0, 40.0, 120.0);
-
-    private static final List<String> REGISTERS =
-            List.of(
-                    "register:keys=1",
-                    "register:keys=2,repeat=on",
-                    "register:keys=2,repeat=on",
-                    "register:keys=5,repeat=on");
-
     private static final int CONCURRENCY = 6;
-
-    /**
-     * Clients hang on a leader that is cut off. Others must be free to write to its successor at
-     * once.
-     */
-    private static final int SEARCH_CONCURRENCY = 30;
 
     private final Program program;
     private final ProgramFiles files;
@@ -244,35 +219,15 @@ public final class ProgramRuns {
                                 compares));
     }
 
-    /**
-     * Generates a scenario from a seed: the network, the load, and a {@link Storm}.
-     *
-     * @param nodes number of nodes, or 0 to let the seed decide
-     * @param workload if it is "register", the seed also chooses its options
-     */
+    /** Returns the run that a seed means in a search; see {@link ScenarioGenerator}. */
     public Scenario scenario(long seed, int nodes, long runMillis, String workload) {
-        Set<FaultKind> possible = EnumSet.allOf(FaultKind.class);
-        possible.removeAll(
+        return new ScenarioGenerator(faults(), nodes, runMillis, workload).scenario(seed);
+    }
+
+    /** Returns the kinds of faults that the program can have. */
+    public Set<FaultKind> faults() {
+        return Sets.complementOf(
                 ProcessFaults.impossible(abilities, false, VirtualMachines::reason).keySet());
-        Scenario aimed = AimedRuns.scenario(seed, nodes, possible, runMillis, workload);
-        if (aimed != null) {
-            return aimed;
-        }
-        SimOptions drawn = SimOptions.swarm(seed);
-        SimOptions options = nodes == 0 ? drawn : drawn.withNodes(nodes);
-        long draw = Keyed.key(seed, Purpose.WORKLOAD, 0, 0, 1);
-        double rate = RATES.get(Keyed.below(draw, RATES.size()));
-        return new Scenario(
-                options,
-                Storm.search(seed, Scenario.members(options), possible, runMillis),
-                runMillis * 1_000_000,
-                rate,
-                Math.max(SEARCH_CONCURRENCY, (int) rate),
-                TIMEOUT_NANOS,
-                workload.equals(Scenario.REGISTER)
-                        ? REGISTERS.get(Keyed.below(Keyed.part(draw, 1), REGISTERS.size()))
-                        : workload,
-                null);
     }
 
     /** Generates a scenario from a seed, with the settings of one of the course's chapters. */
@@ -314,12 +269,11 @@ public final class ProgramRuns {
      * storm.
      */
     private FaultPlan plan(long seed, List<String> members, long runMillis, Set<FaultKind> wanted) {
-        Map<FaultKind, String> impossible =
-                ProcessFaults.impossible(abilities, false, VirtualMachines::reason);
+
         List<FaultKind> kinds =
-                Stream.of(FaultKind.values())
+                faults().stream()
                         .filter(wanted::contains)
-                        .filter(kind -> !impossible.containsKey(kind) && !kind.byNameOnly())
+                        .filter(kind -> !kind.byNameOnly())
                         .filter(kind -> members.size() > 1 || !kind.needsSeveralNodes())
                         .toList();
         if (kinds.isEmpty()) {

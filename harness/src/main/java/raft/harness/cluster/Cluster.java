@@ -135,8 +135,9 @@ public interface Cluster extends AutoCloseable {
     }
 
     /**
-     * Asks for a {@link Completion.Heard} at each of these cues, and at each new leader. No other
-     * message travels until {@link #poll} finds no completion. A later call replaces the cues.
+     * Asks for a {@link Completion.Heard} at each of these cues, and at each new leader. In real
+     * time, no other message travels until {@link #poll} finds no completion. A later call replaces
+     * the cues.
      */
     default void await(Set<Cue> cues) {}
 

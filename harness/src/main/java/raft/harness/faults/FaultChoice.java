@@ -1,5 +1,7 @@
 package raft.harness.faults;
 
+import com.google.common.collect.Sets;
+
 import raft.harness.faults.FaultKind.Family;
 
 import java.util.ArrayList;
@@ -26,6 +28,42 @@ public record FaultChoice(List<Request> requests) {
 
     /** The value of {@code --faults} for {@link #NONE}. */
     public static final String NO_FAULTS = "none";
+
+    /** The value of {@code --faults} for a chain of episodes. */
+    public static final String STORM = "storm";
+
+    /** The kinds that such a storm may use. Every Raft must survive them. */
+    public static final Set<FaultKind> STORM_KINDS =
+            Sets.immutableEnumSet(
+                    FaultKind.PARTITION_ONE,
+                    FaultKind.PARTITION_MINORITY,
+                    FaultKind.PARTITION_MAJORITY,
+                    FaultKind.PARTITION_BARE_MAJORITY,
+                    FaultKind.PARTITION_LINK,
+                    FaultKind.PARTITION_LEADER_ALONE,
+                    FaultKind.PARTITION_LEADER_MINORITY,
+                    FaultKind.PARTITION_LEADER_MUTE,
+                    FaultKind.PARTITION_LEADER_DEAF,
+                    FaultKind.KILL_ONE,
+                    FaultKind.KILL_LEADER,
+                    FaultKind.KILL_MAJORITY,
+                    FaultKind.KILL_ALL,
+                    FaultKind.PAUSE_ONE,
+                    FaultKind.PAUSE_LEADER,
+                    FaultKind.PAUSE_MAJORITY,
+                    FaultKind.PACKETS_HOLD,
+                    FaultKind.PACKETS_HOLD_LEADER,
+                    FaultKind.PACKETS_LATE_IN,
+                    FaultKind.PACKETS_LATE_OUT,
+                    FaultKind.PACKETS_DUPLICATE,
+                    FaultKind.PACKETS_LOSS,
+                    FaultKind.PACKETS_DELAY,
+                    FaultKind.PACKETS_REORDER,
+                    FaultKind.CLOCK_DRIFT,
+                    FaultKind.CLOCK_JUMP,
+                    FaultKind.DISK_LOST_WRITES,
+                    FaultKind.DISK_LOST_WRITES_LEADER,
+                    FaultKind.DISK_LOST_WRITES_ALL);
 
     public static final FaultChoice NONE = new FaultChoice(List.of());
     public static final FaultChoice USUAL = of(Family.USUAL);
@@ -148,7 +186,7 @@ public record FaultChoice(List<Request> requests) {
                 requests.merge(request.label(), request, (a, b) -> a.insisted() ? a : b);
             }
         }
-        if (requests.containsKey(Storm.LABEL) && requests.size() > 1) {
+        if (requests.containsKey(STORM) && requests.size() > 1) {
             throw new IllegalArgumentException(
                     "a storm fills the whole run, so it cannot be combined with other faults");
         }
@@ -164,8 +202,8 @@ public record FaultChoice(List<Request> requests) {
         if (word.equals(NO_FAULTS)) {
             return List.of();
         }
-        if (word.equals(Storm.LABEL)) {
-            return List.of(new Request(word, Storm.KINDS, List.of(), true));
+        if (word.equals(STORM)) {
+            return List.of(new Request(word, STORM_KINDS, List.of(), true));
         }
         if (word.equals("all")) {
             return Stream.of(Family.values()).map(family -> request(family, false)).toList();
@@ -218,7 +256,7 @@ public record FaultChoice(List<Request> requests) {
             return new FaultChoice(
                     List.of(
                             new Request(
-                                    Storm.LABEL,
+                                    STORM,
                                     plan.faults().stream()
                                             .map(PlannedFault::kind)
                                             .collect(Collectors.toSet()),

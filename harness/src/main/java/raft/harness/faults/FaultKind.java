@@ -461,6 +461,31 @@ public enum FaultKind {
         return all;
     }
 
+    /**
+     * Picks random values whose times fit nodes with such elections.
+     *
+     * @param mustDepose whether a fault that holds messages back must hold all types
+     */
+    public SortedMap<String, Long> drawParameters(
+            Random random, long electionMillis, boolean mustDepose) {
+        SortedMap<String, Long> all = drawParameters(random);
+        if (!mustDepose) {
+            all.computeIfPresent(Among.SELECTION.name(), (_, _) -> random.nextLong(2, 1_000_000));
+        }
+        all.computeIfPresent(
+                Among.SYNC.name(), (_, _) -> Math.min(Among.SYNC.max(), electionMillis));
+        for (Parameter time : List.of(Among.CATCH, Among.DELAY)) {
+            all.computeIfPresent(
+                    time.name(),
+                    (_, usual) ->
+                            Math.clamp(
+                                    usual * electionMillis / FaultPlan.USUAL_ELECTION_MILLIS,
+                                    time.min(),
+                                    time.max()));
+        }
+        return all;
+    }
+
     /** Parameters that a plan may set for this kind. Most kinds have none. */
     public List<Parameter> parameters() {
         return parameter == null ? List.of() : List.of(parameter);

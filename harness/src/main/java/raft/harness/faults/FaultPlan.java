@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The faults that a run injects, and when. The plan is created from the seed before the run and
@@ -31,8 +32,8 @@ import java.util.stream.Collectors;
  * that target the leader are chosen more often than others, because isolating or pausing the leader
  * has exposed more real bugs than other faults have.
  *
- * @param isStorm whether the plan runs as a {@link Storm}, of which only the first fault must
- *     start; a plan without faults never does
+ * @param isStorm whether the plan runs as a storm, of which only the first fault must start; a plan
+ *     without faults never does
  * @param electionMillis how long the nodes need to replace a leader, if the plan {@link #isPaced};
  *     otherwise 0
  */
@@ -177,19 +178,22 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
         return "n" + (members.size() + 1);
     }
 
+    /** Returns whether the cluster must report messages, because faults may wait for them. */
+    public boolean awaitsMessages() {
+        return isPaced() || steps().anyMatch(Trigger.Heard.class::isInstance);
+    }
+
+    private Stream<Trigger> steps() {
+        return faults.stream()
+                .flatMap(fault -> Stream.of(fault.trigger(), fault.until()))
+                .flatMap(trigger -> Trigger.steps(trigger).stream());
+    }
+
     /** Returns the texts of all {@code log-line} triggers. */
     public Set<String> logTexts() {
-        Set<String> texts = new TreeSet<>();
-        for (PlannedFault fault : faults) {
-            for (Trigger trigger : List.of(fault.trigger(), fault.until())) {
-                for (Trigger step : Trigger.steps(trigger)) {
-                    if (step instanceof Trigger.LogLine(String text)) {
-                        texts.add(text);
-                    }
-                }
-            }
-        }
-        return texts;
+        return steps().filter(Trigger.LogLine.class::isInstance)
+                .map(step -> ((Trigger.LogLine) step).text())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Whether this plan needs a spare node. */
@@ -256,11 +260,7 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
         if (choice.requests().isEmpty() || nodes.isEmpty()) {
             return NONE;
         }
-        for (Request request : choice.requests()) {
-            if (request.label().equals(Storm.LABEL)) {
-                return Storm.test(seed, nodes, request.kinds(), runMillis);
-            }
-        }
+
         Random random = new Random(seed);
         long warmUpMillis = Math.min(WARM_UP_MILLIS, runMillis / 8);
         long usableMillis = runMillis - warmUpMillis;

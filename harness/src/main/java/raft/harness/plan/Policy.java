@@ -2,10 +2,8 @@ package raft.harness.plan;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.faults.AimedStorm;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind.Family;
-import raft.harness.faults.Storm;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
 
@@ -59,8 +57,8 @@ public record Policy(
         MEASURES_PACE,
         /** The run costs real time, so it ends soon after a violation is found. */
         ENDS_AT_VIOLATION,
-        /** The lab can carry the nodes' packets, so a storm is an {@link AimedStorm}. */
-        AIMS_STORMS
+        /** The lab can carry the nodes' packets, so a storm is paced. */
+        HAS_RELAY
     }
 
     /** For our own node, in virtual time. */
@@ -125,17 +123,17 @@ public record Policy(
         if (faults.equals(FaultChoice.NO_FAULTS)) {
             return load.with(Load.USUAL.rate(), Load.USUAL.clients());
         }
-        return storm != null && faults.equals(Storm.LABEL) ? storm : load;
+        return storm != null && faults.equals(FaultChoice.STORM) ? storm : load;
     }
 
     public boolean has(Trait trait) {
         return traits.contains(trait);
     }
 
-    /** Returns this policy with an {@link AimedStorm} as its usual test. */
-    public Policy withAimedStorm() {
+    /** Returns this policy with a paced storm as its usual test. */
+    public Policy withRelay() {
         return new Policy(usualFaults, load, load, leastTimeout, traits, judges)
-                .with(Trait.AIMS_STORMS, true);
+                .with(Trait.HAS_RELAY, true);
     }
 
     /** Returns this policy with or without a trait. */

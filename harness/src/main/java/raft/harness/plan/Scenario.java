@@ -9,19 +9,18 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Parameter;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Recipe;
-import raft.harness.faults.Storm;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
 import raft.harness.plan.Keyed.Purpose;
+import raft.harness.plan.episodes.ClusterCapabilities;
+import raft.harness.plan.episodes.StormPlanner;
 import raft.harness.workload.Workload;
 import raft.harness.workload.Workloads;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -215,7 +214,7 @@ public record Scenario(
     /**
      * Returns the fault plan of a seed. A quarter of the seeds get a plan like that of a run on
      * containers. The others get many short faults that overlap freely, so leaders change far more
-     * often. These plans sometimes include a {@link Recipe}, or are a {@link Storm}.
+     * often. These plans sometimes include a {@link Recipe}, or are a storm.
      */
     private static FaultPlan plan(long seed, SimOptions options, long runMillis) {
         List<String> members = members(options);
@@ -228,14 +227,10 @@ public record Scenario(
                     runMillis);
         }
         if (!losesPowerOnly(seed) && Keyed.below(Keyed.key(seed, Purpose.PLAN, 0, 0, 5), 10) == 0) {
-            Set<FaultKind> possible = EnumSet.allOf(FaultKind.class);
-            possible.removeAll(SimulatedFaults.impossible().keySet());
-            // Our node may wait for ever after some disk faults, and its search has its own checks
-            // of progress.
-            possible.remove(FaultKind.PARTITION_BARE_MAJORITY);
-            // Its timers use the monotonic clock, so a jump starts no election.
-            possible.remove(FaultKind.CLOCK_JUMP_LEADER);
-            return Storm.search(seed, members, possible, runMillis);
+            return StormPlanner.swarm(
+                    seed,
+                    ClusterCapabilities.inVirtualTime(members, SimulatedFaults.inStorms()),
+                    runMillis);
         }
         long spacingMillis = 300L + Keyed.below(Keyed.key(seed, Purpose.PLAN, 0, 0, 1), 2_500);
         long longestMillis = 500L + Keyed.below(Keyed.key(seed, Purpose.PLAN, 0, 0, 2), 5_000);

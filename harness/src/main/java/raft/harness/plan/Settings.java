@@ -9,7 +9,6 @@ import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
-import raft.harness.faults.Storm;
 import raft.harness.files.ShellWords;
 import raft.harness.workload.Workload;
 
@@ -102,7 +101,7 @@ public record Settings(
         }
         boolean hasOwnPace = faults.length() != null || faults.interval() != null;
         return policy.storm() != null && nodeCount >= STORM_NODES_MIN && !hasOwnPace
-                ? Storm.LABEL
+                ? FaultChoice.STORM
                 : policy.usualFaults();
     }
 
@@ -236,7 +235,7 @@ public record Settings(
     /** Returns whether the faults follow the nodes' own timers; see {@link FaultPlan#isPaced}. */
     public boolean isPaced(Policy policy) {
         FaultPlan plan = plan();
-        return plan != null ? plan.isPaced() : isStorm() && policy.has(Policy.Trait.AIMS_STORMS);
+        return plan != null ? plan.isPaced() : isStorm() && policy.has(Policy.Trait.HAS_RELAY);
     }
 
     /** Returns the settings that repeat a run whose plan has grown. */
@@ -256,7 +255,7 @@ public record Settings(
     }
 
     private boolean isStorm() {
-        return faults.names.equals(Storm.LABEL);
+        return faults.names.equals(FaultChoice.STORM);
     }
 
     /**

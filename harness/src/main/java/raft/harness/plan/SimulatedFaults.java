@@ -5,6 +5,7 @@ import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 
 import java.util.Map;
+import java.util.Set;
 
 /** Defines which faults the simulation supports. */
 public final class SimulatedFaults {
@@ -42,5 +43,14 @@ public final class SimulatedFaults {
     /** Returns the unsupported kinds of faults, each with the reason. */
     public static Map<FaultKind, String> impossible() {
         return FaultKind.impossible(SimulatedFaults::reason);
+    }
+
+    /** Returns the kinds for a storm of our node. */
+    public static Set<FaultKind> inStorms() {
+        // This lacks the bare majority, because our node may wait for ever after some disk faults.
+        Set<FaultKind> kinds = ALL.kinds();
+        // Its timers use the monotonic clock, so a jump starts no election.
+        kinds.remove(FaultKind.CLOCK_JUMP_LEADER);
+        return kinds;
     }
 }

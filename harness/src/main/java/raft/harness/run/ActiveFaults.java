@@ -228,6 +228,7 @@ final class ActiveFaults {
         if (isAlone
                 && !run.cluster.mayRightlyStall()
                 && !run.cluster.mayHaveOtherVoters()
+                && run.record.faults().stream().noneMatch(RunRecord.FaultRecord::wasLeftInForce)
                 && run.state.hasWrittenInVain()
                 && run.record.hadDataAt(run.now())
                 && 2 * run.state.away().size() < run.cluster.nodes().size()) {

@@ -32,11 +32,13 @@ final class FaultSchedule {
      */
     private final Map<PlannedFault, Wait> armed = new LinkedHashMap<>();
 
+    private final boolean awaitsMessages;
     private long postponedMillis;
 
     FaultSchedule(Run run, ActiveFaults active) {
         this.run = run;
         this.active = active;
+        this.awaitsMessages = run.plan.awaitsMessages();
         this.waiting = new ArrayDeque<>(run.plan.faults());
     }
 
@@ -60,8 +62,10 @@ final class FaultSchedule {
         for (Wait wait : armed.values()) {
             wakeMillis = Math.min(wakeMillis, wait.wakeMillis(nowMillis));
         }
-        if (run.plan.isPaced()) {
+        if (awaitsMessages) {
             run.cluster.await(cues());
+        }
+        if (run.plan.isPaced()) {
             noticeStandstill();
         }
         return wakeMillis * 1_000_000;

@@ -3,20 +3,19 @@ package raft.harness.run;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
-import raft.harness.faults.AimedStorm;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
-import raft.harness.faults.Promise;
 import raft.harness.judge.Gate;
 import raft.harness.plan.Policy;
 import raft.harness.plan.Policy.Trait;
 import raft.harness.plan.Settings;
+import raft.harness.plan.episodes.ClusterCapabilities;
+import raft.harness.plan.episodes.StormPlanner;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -76,21 +75,22 @@ record Planner(Settings settings, Policy policy, Cluster cluster, Consumer<Strin
      * for such a fault by name, it stays in the plan, so that the run shows it as skipped.
      */
     Drawn draw(long electionMillis) {
-        return settings.isPaced(policy) ? aimedStorm(electionMillis) : generatedPlan();
+        return settings.faults().choice().labels().contains(FaultChoice.STORM)
+                ? storm(settings.isPaced(policy) ? electionMillis : 0)
+                : generatedPlan();
     }
 
-    private Drawn aimedStorm(long electionMillis) {
+    private Drawn storm(long electionMillis) {
         if (!cluster.whyNoLeader().isEmpty()) {
             progress.accept(cluster.whyNoLeader());
         }
-        Set<FaultKind> possible = EnumSet.copyOf(AimedStorm.KINDS);
+        Set<FaultKind> possible = settings.faults().choice().kinds();
         possible.removeAll(impossible().keySet());
-        possible.removeIf(
-                kind -> kind.restarts() && settings.asked().waived().contains(Promise.DURABILITY));
+
         FaultPlan storm =
-                AimedStorm.test(
+                StormPlanner.test(
                         settings.seed(),
-                        new AimedStorm.Ground(
+                        new ClusterCapabilities(
                                 cluster.nodes(),
                                 possible,
                                 electionMillis,

@@ -53,7 +53,20 @@ final class Run {
 
     /** Begins to wait for a trigger. */
     Wait await(Trigger trigger) {
-        return new Wait(state, trigger, now() / 1_000_000, PATIENCE_ELECTIONS * electionMillis());
+        return new Wait(state, trigger, now() / 1_000_000, this::patienceMillis);
+    }
+
+    /**
+     * A storm in virtual time is planned before anybody knows whether the lab can read the
+     * messages.
+     */
+    private long patienceMillis(Trigger step) {
+        boolean isInVain =
+                step instanceof Trigger.Heard
+                        && plan.isStorm()
+                        && !plan.isPaced()
+                        && !cluster.hearsRaft();
+        return isInVain ? 0 : PATIENCE_ELECTIONS * electionMillis();
     }
 
     /** Returns how long an election is taken to last. */

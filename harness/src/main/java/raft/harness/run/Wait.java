@@ -7,11 +7,12 @@ import raft.harness.faults.Trigger;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.ToLongFunction;
 
 /** One fault's wait for a trigger. Only events after the start of the wait count. */
 final class Wait {
     private final ClusterState state;
-    private final long patienceMillis;
+    private final ToLongFunction<Trigger> patienceMillis;
 
     /** The events that must still happen, in their order. */
     private final Deque<Trigger> steps;
@@ -23,7 +24,11 @@ final class Wait {
     /**
      * @param patienceMillis how long to wait for each event after the first
      */
-    Wait(ClusterState state, Trigger trigger, long nowMillis, long patienceMillis) {
+    Wait(
+            ClusterState state,
+            Trigger trigger,
+            long nowMillis,
+            ToLongFunction<Trigger> patienceMillis) {
         this.state = state;
         this.patienceMillis = patienceMillis;
         this.steps = new ArrayDeque<>(Trigger.steps(trigger));
@@ -36,7 +41,9 @@ final class Wait {
         endMillis =
                 step instanceof Trigger.Lapse(long millis)
                         ? nowMillis + millis
-                        : isFirstStep ? Long.MAX_VALUE : nowMillis + patienceMillis;
+                        : isFirstStep
+                                ? Long.MAX_VALUE
+                                : nowMillis + patienceMillis.applyAsLong(step);
     }
 
     /** The last event of a trigger can cease to hold, as a new leader can be deposed. */

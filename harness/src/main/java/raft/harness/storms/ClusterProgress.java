@@ -1,5 +1,8 @@
 package raft.harness.storms;
 
+import raft.harness.faults.GoalCounts;
+import raft.harness.plan.episodes.ClusterCapabilities;
+
 import java.util.Set;
 
 /**
@@ -12,7 +15,9 @@ import java.util.Set;
  * @param isWorn whether it has lost more time by slowing down than a new start would cost
  */
 public record ClusterProgress(
-        Capabilities capabilities,
+        ClusterCapabilities capabilities,
+        Calibration calibration,
+        GoalCounts goals,
         Set<String> constellations,
         double nodeSeconds,
         double startSeconds,

@@ -1,14 +1,16 @@
 package raft.harness.storms;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.FaultKind;
+import raft.harness.plan.episodes.ClusterCapabilities;
 
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** What the real runner has learned about a program from all its clusters. Thread-safe. */
@@ -71,8 +73,13 @@ final class ProgramProfile {
         knowsLeader |= cluster.whyNoLeader().isEmpty();
     }
 
-    synchronized Capabilities capabilities(Set<FaultKind> faults) {
-        return new Capabilities(faults, Objects.requireNonNull(calibration), isRaft, knowsLeader);
+    synchronized ClusterCapabilities capabilities(Cluster cluster) {
+        return new ClusterCapabilities(
+                cluster.nodes(),
+                Sets.complementOf(cluster.impossible().keySet(), FaultKind.class),
+                Objects.requireNonNull(calibration).electionMillis(),
+                isRaft,
+                knowsLeader);
     }
 
     // ---- Starts

@@ -1,23 +1,23 @@
 package raft.harness.storms;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.faults.AimedStorm;
-import raft.harness.faults.AimedStorm.Episode;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.episodes.ClusterCapabilities;
+import raft.harness.plan.episodes.Episodes;
+import raft.harness.plan.episodes.StormGenerator;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SplittableRandom;
 
 /**
  * Hands storms to one cluster, episode by episode, and decides when the cluster retires. Most
@@ -41,11 +41,10 @@ final class StormFeed implements Runner.EpisodeSource {
     private final Set<Promise> waived;
     private final Deadline budget;
     private final boolean cutsPower;
+    private final boolean changesMembers;
     private final boolean growsOld;
     private final Scenario empty;
-    private final Deque<Episode> episodes = new ArrayDeque<>();
-    private StormGenerator.@Nullable Storm storm;
-    private SplittableRandom random = new SplittableRandom(0);
+    private StormGenerator.@Nullable EpisodeQueue storm;
     private Deadline stormEnd = Deadline.after(Duration.ZERO);
     private double stormEndNodeSeconds;
 
@@ -69,6 +68,8 @@ final class StormFeed implements Runner.EpisodeSource {
         this.waived = Set.copyOf(waived);
         this.budget = budget;
         this.cutsPower = number % 5 == 1 && !waived.contains(Promise.DURABILITY);
+        // After a change of members, the rules about majorities are off.
+        this.changesMembers = number % 5 == 2;
         this.growsOld = number % 8 == 3;
         Load load =
                 new Load(
@@ -102,53 +103,51 @@ final class StormFeed implements Runner.EpisodeSource {
         if (storm == null) {
             beganNanos = System.nanoTime();
         } else {
-            generator.reached(storm, progress.constellations());
+            generator.reached(storm, progress.goals(), progress.constellations());
         }
-        if (stormEnd.hasPassed() || progress.nodeSeconds() > stormEndNodeSeconds) {
-            episodes.clear();
-        }
-        while (!episodes.isEmpty() || beginStorm(progress)) {
-            StormGenerator.Storm present = Objects.requireNonNull(storm);
+        ClusterCapabilities cluster = allowed(progress.capabilities());
+        boolean goesOn = !stormEnd.hasPassed() && progress.nodeSeconds() <= stormEndNodeSeconds;
+        while (goesOn || beginStorm(progress, cluster)) {
+            StormGenerator.EpisodeQueue present = Objects.requireNonNull(storm);
             boolean restarts =
-                    (present.restarts() || cutsPower)
-                            && progress.affordsRestart()
-                            && !waived.contains(Promise.DURABILITY);
+                    (present.restarts() || cutsPower || changesMembers)
+                            && progress.affordsRestart();
             FaultPlan plan =
-                    AimedStorm.of(
-                            random.nextLong(),
-                            ground(progress.capabilities(), restarts),
-                            List.of(episodes.removeFirst()));
-            if (!plan.faults().isEmpty()) {
+                    present.next(restarts ? cluster : cluster.without(FaultKind::restarts));
+            if (plan != null) {
                 episodeCount++;
-                long limitMillis =
-                        FaultPlan.stallMillis(plan.electionMillis())
-                                + EPISODE_ELECTIONS_MAX * plan.electionMillis();
-                return empty.with(plan)
-                        .with(
-                                progress.capabilities()
-                                        .calibration()
-                                        .load(present.requestsPerElection(), present.isPatient()))
-                        .lasting(limitMillis * 1_000_000);
+                return episode(
+                        empty,
+                        plan,
+                        progress.calibration()
+                                .load(present.requestsPerElection(), present.isPatient()));
             }
+            goesOn = false;
         }
         return null;
     }
 
-    private boolean beginStorm(ClusterProgress progress) {
-        StormGenerator.Storm next =
-                storm != null && retires(progress)
-                        ? null
-                        : generator.next(ground(progress.capabilities(), true).episodes());
+    /** Returns a cluster's next scenario, with enough time for its faults. */
+    static Scenario episode(Scenario cluster, FaultPlan plan, Load load) {
+        long elections = (long) EPISODE_ELECTIONS_MAX * PlanParts.episodes(plan).size();
+        long limitMillis =
+                FaultPlan.stallMillis(plan.electionMillis()) + elections * plan.electionMillis();
+        return cluster.with(plan).with(load).lasting(limitMillis * 1_000_000);
+    }
+
+    private boolean beginStorm(ClusterProgress progress, ClusterCapabilities cluster) {
+        var next = storm != null && retires(progress) ? null : generator.next(cluster);
         if (next == null) {
             return false;
         }
         if (cutsPower && storm == null) {
-            episodes.add(Episode.BLACKOUT);
+            next.beginWith(CoverageGoal.MAJORITY_RESTART);
+        }
+        if (changesMembers && storm == null) {
+            next.beginWith(CoverageGoal.MEMBER_REMOVED);
         }
         storm = next;
         stormCount++;
-        episodes.addAll(next.episodes());
-        random = new SplittableRandom(next.seed());
         Duration time = options.time();
         stormEnd = time == null ? Deadline.after(STORM_TIME_MAX) : budget;
         stormEndNodeSeconds =
@@ -164,19 +163,16 @@ final class StormFeed implements Runner.EpisodeSource {
         return episodeCount == 0 || (age >= starts * progress.startSeconds() && hasTimeForAnother);
     }
 
-    private AimedStorm.Ground ground(Capabilities can, boolean restarts) {
-        Set<FaultKind> kinds = EnumSet.copyOf(AimedStorm.KINDS);
-        kinds.retainAll(can.faults());
-        kinds.removeIf(
-                kind ->
-                        (kind.restarts() && !restarts)
-                                || (kind.family() == FaultKind.Family.DISK && !cutsPower));
-        return new AimedStorm.Ground(
-                Scenario.members(empty.options()),
-                kinds,
-                can.calibration().electionMillis(),
-                can.isRaft(),
-                can.knowsLeader());
+    private ClusterCapabilities allowed(ClusterCapabilities can) {
+        Set<FaultKind> kinds =
+                Sets.newEnumSet(
+                        Sets.intersection(can.faults(), Episodes.faultsInRealTime()),
+                        FaultKind.class);
+        kinds.removeIf(kind -> kind.restarts() && waived.contains(Promise.DURABILITY));
+        kinds.removeIf(kind -> kind.family() == FaultKind.Family.DISK && !cutsPower);
+        kinds.removeIf(kind -> kind.family() == FaultKind.Family.MEMBERSHIP && !changesMembers);
+        return new ClusterCapabilities(
+                can.members(), kinds, can.electionMillis(), can.hearsRaft(), can.knowsLeader());
     }
 
     /** Returns when its first storm began, by {@link System#nanoTime}. */

@@ -3,12 +3,14 @@ package raft.harness.storms;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Outcome;
+import raft.harness.plan.episodes.StormGenerator;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -70,7 +72,14 @@ public final class StormSearch {
         this.options = options;
         this.pool = pool;
         this.observer = observer;
-        this.generator = new StormGenerator(options);
+        this.generator =
+                new StormGenerator(
+                        options.seed(0),
+                        LongStream.iterate(
+                                        options.seed(0),
+                                        seed -> seed - options.firstSeed() < options.count(),
+                                        seed -> seed + options.shard().of())
+                                .iterator());
         this.parallelism = new Parallelism(options.widthMax());
         this.triage = new Triage(options, pool, observer);
         this.budget = Deadline.after(options.budget());
@@ -242,7 +251,7 @@ public final class StormSearch {
                 List.copyOf(failures),
                 findings.isEmpty() ? sample : null,
                 statistics,
-                generator.constellationCount(),
+                generator.constellations().size(),
                 statistics.seconds(),
                 triage.waived(),
                 statistics.messages().plus(pool.replayedMessages()));

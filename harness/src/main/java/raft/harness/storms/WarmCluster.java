@@ -6,9 +6,9 @@ import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.ScaledClock;
-import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Needs;
+import raft.harness.judge.ReachedGoals;
 import raft.harness.judge.RunRecord;
 import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
@@ -18,9 +18,7 @@ import raft.harness.subject.Setup;
 import raft.harness.subject.Subject;
 
 import java.io.IOException;
-import java.util.EnumSet;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * Steers one cluster through many episodes. The first cluster of a search plays those of the {@link
@@ -190,12 +188,12 @@ final class WarmCluster implements Steering, AutoCloseable {
             return null;
         }
         profile.setCruising(Objects.requireNonNull(controller).cruising());
-        Set<FaultKind> faults = EnumSet.allOf(FaultKind.class);
-        faults.removeAll(nodes.impossible().keySet());
-        faults.removeIf(kind -> kind.family() == FaultKind.Family.CLOCK);
+
         return episodes.next(
                 new ClusterProgress(
-                        profile.capabilities(faults),
+                        profile.capabilities(nodes),
+                        Objects.requireNonNull(profile.calibration()),
+                        ReachedGoals.of(record, nodes),
                         messages.constellations(),
                         nodes.nowNanos() / 1e9,
                         costs.startSeconds(),

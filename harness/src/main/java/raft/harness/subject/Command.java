@@ -159,7 +159,7 @@ final class Command implements Subject {
     @Override
     public Policy policy() {
         Policy plain = Policy.STORE.with(Policy.Trait.MEASURES_PACE, true);
-        return choice.image() == null ? plain.withAimedStorm() : plain;
+        return choice.image() == null ? plain.withRelay() : plain;
     }
 
     @Override

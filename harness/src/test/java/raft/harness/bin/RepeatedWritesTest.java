@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultPlan;
 import raft.harness.judge.Rules;
+import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
@@ -130,7 +131,7 @@ final class RepeatedWritesTest {
                         3_000_000_000L,
                         60,
                         10,
-                        ProgramRuns.TIMEOUT_NANOS,
+                        Load.USUAL.timeout().toNanos(),
                         "register:keys=2,cas=off",
                         null),
                 code,

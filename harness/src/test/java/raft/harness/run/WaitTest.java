@@ -19,7 +19,7 @@ final class WaitTest {
 
     private Wait await(String trigger) {
         assertThat(Trigger.parse(trigger)).hasToString(trigger);
-        return new Wait(state, Trigger.parse(trigger), 0, PATIENCE_MILLIS);
+        return new Wait(state, Trigger.parse(trigger), 0, _ -> PATIENCE_MILLIS);
     }
 
     private void vote() {

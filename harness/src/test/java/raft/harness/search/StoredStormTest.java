@@ -8,9 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
-import raft.harness.faults.Storm;
 import raft.harness.files.FileFormat;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
@@ -18,7 +16,6 @@ import raft.harness.plan.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 
 /** Plans and scenarios keep in their files whether they are storms. */
@@ -78,14 +75,6 @@ final class StoredStormTest {
     void fieldMustBeTrueOrFalse() {
         assertThatThrownBy(() -> read("\"storm\": \"wild\",", "time"))
                 .hasMessageContaining("the field storm must be true or false");
-    }
-
-    @Test
-    void generatedStormMeansTheSameInAnOlderFile() {
-        for (long seed = 1; seed <= 500; seed++) {
-            FaultPlan plan = Storm.search(seed, NODES, EnumSet.allOf(FaultKind.class), 10 * seed);
-            assertThat(PlanFile.plan(3, plan.faults(), null, null)).isEqualTo(plan);
-        }
     }
 
     @Test

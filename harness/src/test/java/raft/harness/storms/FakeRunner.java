@@ -1,8 +1,10 @@
 package raft.harness.storms;
 
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.GoalCounts;
 import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.report.Results;
 
 import tools.jackson.databind.DeserializationFeature;
@@ -64,14 +66,28 @@ final class FakeRunner implements Runner {
     public RunResult run(
             Scenario first, EpisodeSource more, Conditions conditions, RunHandle handle)
             throws IOException {
-        Capabilities all = new Capabilities(Set.of(FaultKind.values()), CALIBRATION, true, true);
+        var all =
+                new ClusterCapabilities(
+                        Scenario.members(first.options()),
+                        Set.of(FaultKind.values()),
+                        1_000,
+                        true,
+                        true);
         Played played = new Played(first, conditions, more.equals(EpisodeSource.NONE));
         ObjectNode results = results(played);
         hasStarted |= !results.path("verdict").asString().equals("error");
         while (results.path("verdict").asString().equals("valid") && !handle.isFinishing()) {
             Scenario next =
                     more.next(
-                            new ClusterProgress(all, Set.of(), 0, startCost, affordsRestart, true));
+                            new ClusterProgress(
+                                    all,
+                                    CALIBRATION,
+                                    new GoalCounts(),
+                                    Set.of(),
+                                    0,
+                                    startCost,
+                                    affordsRestart,
+                                    true));
             if (next == null) {
                 break;
             }
@@ -105,6 +121,7 @@ final class FakeRunner implements Runner {
                 .plan()
                 .faults()
                 .forEach(fault -> results.withArray("faults").addObject().put("id", fault.id()));
+        results.putObject("situations");
         bugs.accept(played, results);
         return results;
     }

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import raft.harness.faults.AimedStorm;
+import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Trigger;
 import raft.harness.plan.PlanFile;
+import raft.harness.plan.episodes.ClusterCapabilities;
+import raft.harness.plan.episodes.StormPlanner;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -27,8 +29,8 @@ final class PlanPartsTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");
 
     private static FaultPlan storm(long seed, Set<FaultKind> possible) {
-        AimedStorm.Ground ground = new AimedStorm.Ground(NODES, possible, 450, true, true);
-        return AimedStorm.of(seed, ground, ground.episodes());
+        return StormPlanner.test(
+                seed, new ClusterCapabilities(NODES, possible, 450, true, true), 18_000);
     }
 
     /** Plays a plan in which every event but the stages of faults happens at once. */
@@ -59,7 +61,7 @@ final class PlanPartsTest {
     void noPartWaitsForItself() {
         for (int seed = 0; seed < 100; seed++) {
             Random random = new Random(seed);
-            Set<FaultKind> possible = EnumSet.copyOf(AimedStorm.KINDS);
+            Set<FaultKind> possible = EnumSet.copyOf(FaultChoice.STORM_KINDS);
             possible.removeIf(_ -> random.nextInt(6) == 0);
             FaultPlan whole = storm(seed, possible);
             assertThat(whole.faults()).allMatch(fault -> possible.contains(fault.kind()));
@@ -73,12 +75,12 @@ final class PlanPartsTest {
 
     @Test
     void aStormIsTheSameAfterItWasSaved(@TempDir Path folder) throws IOException {
-        FaultPlan plan = storm(1, AimedStorm.KINDS);
+        FaultPlan plan = storm(1, FaultChoice.STORM_KINDS);
         Path file = folder.resolve("plan.json");
 
         JsonMapper.shared().writeValue(file, PlanFile.document(plan, null));
 
         assertThat(PlanFile.read(file, NODES)).isEqualTo(plan);
-        assertThat(PlanParts.episodes(plan)).hasSameSizeAs(AimedStorm.Episode.values());
+        assertThat(PlanParts.episodes(plan)).hasSize(20);
     }
 }

@@ -19,6 +19,7 @@ import raft.harness.cluster.Transition;
 import raft.harness.coverage.Coverage;
 import raft.harness.coverage.Sometimes;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.Cue;
 import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
 import raft.harness.judge.Judgment;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -89,6 +91,7 @@ public final class SimCluster implements Steppable {
 
     private final Meddling meddling;
     private final SimFaults faults;
+    private final SimCues cues = new SimCues();
     private final Encoding encoding = new Encoding();
 
     /** Starts all nodes, with empty disks, at time 0. */
@@ -185,6 +188,16 @@ public final class SimCluster implements Steppable {
                 null,
                 new SimFaults.Change(fault, false, 0),
                 -1);
+    }
+
+    @Override
+    public boolean hearsRaft() {
+        return true;
+    }
+
+    @Override
+    public void await(Set<Cue> awaited) {
+        cues.await(awaited);
     }
 
     @Override
@@ -448,6 +461,7 @@ public final class SimCluster implements Steppable {
         if (nth % ENCODED_SHARE == 0) {
             encoding.check(message);
         }
+        cues.sent(from, receiver, message, completions);
         if (quiet) {
             if (faults.passage(from, receiver, message, draw).isLost()) {
                 record(from, receiver, message, -1); // An injected fault dropped the message.

@@ -1,0 +1,85 @@
+package raft.harness.plan;
+
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.FaultPlan;
+import raft.harness.plan.episodes.ClusterCapabilities;
+import raft.harness.plan.episodes.Episode;
+import raft.harness.plan.episodes.Episodes;
+import raft.harness.plan.episodes.StormPlanner;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Turns a seed into a storm in virtual time, with its cluster and its load. Most seeds mix episodes
+ * on a rough network. Some repeat one busy episode, which takes much longer.
+ *
+ * @param faults the kinds that it may use
+ * @param nodeCount 0 to let the seed choose
+ * @param workload if it is "register", the seed chooses its options
+ */
+public record ScenarioGenerator(
+        Set<FaultKind> faults, int nodeCount, long runMillis, String workload) {
+    /** A prime, so that each shard of a search gets busy runs. */
+    private static final int BUSY_PERIOD = 5;
+
+    private static final int BUSY_RATE = 80;
+
+    private static final List<Episode> BUSY =
+            Episodes.ALL.stream().filter(one -> one.needs().isBusy()).toList();
+
+    private static final List<String> REGISTERS =
+            List.of(
+                    "register:keys=1",
+                    "register:keys=2,repeat=on",
+                    "register:keys=2,repeat=on",
+                    "register:keys=5,repeat=on");
+
+    /** Clients hang on a leader that is cut off. Others must be free to write to its successor. */
+    private static final int CLIENTS = 30;
+
+    /** Clients outwait an election, to get the answer to a request that their node repeats. */
+    private static final Duration BUSY_TIMEOUT = Duration.ofMillis(1_500);
+
+    public Scenario scenario(long seed) {
+        Episode busy = BUSY.get(Math.floorMod(seed / BUSY_PERIOD, BUSY.size()));
+        int size = nodeCount == 0 ? busy.needs().nodesMin() : nodeCount;
+        if (Math.floorMod(seed, BUSY_PERIOD) == 3
+                && busy.needs().areMetBy(cluster(SimOptions.defaults(seed, size)))) {
+            return repeating(busy, SimOptions.defaults(seed, size));
+        }
+        SimOptions options =
+                SimOptions.swarm(seed)
+                        .withNodes(nodeCount == 0 ? StormPlanner.size(seed) : nodeCount);
+        long rate =
+                StormPlanner.requestsPerElection(seed) * 1_000L / FaultPlan.USUAL_ELECTION_MILLIS;
+        String registers =
+                REGISTERS.get(
+                        Keyed.below(
+                                Keyed.key(seed, Keyed.Purpose.WORKLOAD, 0, 0, 1),
+                                REGISTERS.size()));
+        return of(
+                options,
+                StormPlanner.swarm(seed, cluster(options), runMillis),
+                new Load(registers, (double) rate, CLIENTS, Load.USUAL.timeout()));
+    }
+
+    /** Returns a run with many requests that has only one episode. */
+    public Scenario repeating(Episode episode, SimOptions options) {
+        String registers = episode.needs().isBusy() ? episode.needs().busyWorkload() : workload;
+        return of(
+                options,
+                StormPlanner.repeating(episode, options.seed(), cluster(options), runMillis),
+                new Load(registers, BUSY_RATE, BUSY_RATE, BUSY_TIMEOUT));
+    }
+
+    private ClusterCapabilities cluster(SimOptions options) {
+        return ClusterCapabilities.inVirtualTime(Scenario.members(options), faults);
+    }
+
+    private Scenario of(SimOptions options, FaultPlan plan, Load load) {
+        return new Scenario(options, plan, runMillis * 1_000_000, load.rate(), load.clients())
+                .with(workload.equals(Scenario.REGISTER) ? load : load.with(workload));
+    }
+}

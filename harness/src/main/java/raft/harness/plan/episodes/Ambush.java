@@ -1,0 +1,33 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
+import raft.harness.faults.Target;
+
+/** A node is hit right after one of its messages. */
+final class Ambush extends Episode {
+
+    Ambush() {
+        super(CoverageGoal.RESTART, Requirements.MESSAGES);
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        Cue cue = plan.oneOf(Cue.values());
+        cue = cue == Cue.SNAPSHOT ? Cue.ACKNOWLEDGEMENT : cue;
+        boolean isOfCalm = cue == Cue.ENTRIES || cue == Cue.ACKNOWLEDGEMENT || cue == Cue.COMMIT;
+        int cut = isOfCalm ? 0 : plan.begin(Moves.cut(plan), Target.LEADER);
+        if (cue == Cue.REJECTION) {
+            plan.await(PlanBuilder.ELECTED);
+            plan.end(cut);
+            cut = 0;
+        }
+        plan.hear(cue);
+        plan.fault(
+                plan.onceIn(2) ? Moves.crash(plan) : Moves.anyOutage(plan),
+                plan.onceIn(3) ? Target.RECEIVER : Target.SENDER,
+                plan.onceIn(2) ? 0 : plan.between(0.3, 1.5));
+        plan.end(cut);
+        Moves.chase(plan, plan.oneOf(0, 1));
+    }
+}

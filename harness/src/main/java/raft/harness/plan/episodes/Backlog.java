@@ -1,0 +1,35 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+import raft.harness.faults.Trigger;
+
+/** A leader collects many entries while nobody can commit. */
+final class Backlog extends Episode {
+
+    Backlog() {
+        super(CoverageGoal.LONG_BACKLOG, Requirements.LEADER.busy(Requirements.FEW_WRITES_PER_KEY));
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        boolean isSmall = plan.cluster.members().size() < 5;
+        double length =
+                (isSmall ? plan.between(8, 16) : plan.between(4, 10))
+                        / (plan.cluster.isPaced() ? 1 : 3);
+        int cut = plan.add(FaultKind.PARTITION_MINORITY, Target.LEADER, length, Trigger.TIME);
+        int other = plan.add(FaultKind.PARTITION_ONE, Target.REJOINED_LAST, length, Trigger.TIME);
+        // In a small cluster, the longest log wins the election, with entries of an earlier term.
+        plan.end(isSmall ? cut : other);
+        plan.await(PlanBuilder.ELECTED);
+        plan.end(isSmall ? other : cut);
+        if (!isSmall) {
+            // The entries are overwritten, and their leader may lead again with a shorter log.
+            plan.idle(0.3);
+            for (int left = 6; left > 0; left--) {
+                Moves.depose(plan, FaultKind.PARTITION_MINORITY);
+            }
+        }
+    }
+}

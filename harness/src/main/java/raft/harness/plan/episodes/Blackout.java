@@ -1,0 +1,24 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+
+/** Several nodes end together. */
+final class Blackout extends Episode {
+
+    Blackout() {
+        super(CoverageGoal.MAJORITY_RESTART, Requirements.NONE);
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        if (plan.onceIn(2)) {
+            plan.hear(Cue.ACKNOWLEDGEMENT, Cue.COMMIT);
+        }
+        FaultKind power = FaultKind.DISK_LOST_WRITES_ALL;
+        FaultKind kill = plan.pick(FaultKind.KILL_MAJORITY, FaultKind.KILL_ALL);
+        plan.fault(plan.favourites.contains(power) ? power : kill, Target.ANY, 0);
+    }
+}

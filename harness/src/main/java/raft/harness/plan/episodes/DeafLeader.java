@@ -1,0 +1,19 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+
+/** The followers store many entries, but their leader never hears of that. */
+final class DeafLeader extends Episode {
+
+    DeafLeader() {
+        super(CoverageGoal.LONG_BACKLOG, Requirements.LEADER.with(FaultKind.PARTITION_LEADER_DEAF));
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        plan.fault(FaultKind.PARTITION_LEADER_DEAF, Target.LEADER, plan.between(0.7, 5.5));
+        Moves.chase(plan, plan.oneOf(0, 1));
+    }
+}

@@ -1,0 +1,23 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+import raft.harness.faults.Trigger;
+
+/** A bare majority must elect a leader, while one log is the longest and another the newest. */
+final class DivergedMajority extends Episode {
+
+    DivergedMajority() {
+        super(CoverageGoal.LONGER_OLD_LOG, Requirements.MESSAGES);
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        int cut = plan.begin(FaultKind.PARTITION_ONE, Target.LEADER);
+        plan.await(new Trigger.After(new Trigger.Heard(Cue.ACKNOWLEDGEMENT), PlanBuilder.ELECTED));
+        plan.end(cut);
+        Moves.bareMajority(plan, Target.LEADER);
+    }
+}

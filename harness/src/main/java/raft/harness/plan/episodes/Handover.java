@@ -1,0 +1,25 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+
+/** A leader is cut off right after a commit, and its successor's first messages are late. */
+final class Handover extends Episode {
+
+    Handover() {
+        super(CoverageGoal.READ_AT_NEW_LEADER, Requirements.MESSAGES);
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        for (int left = 2; left > 0; left--) {
+            plan.hear(Cue.ACKNOWLEDGEMENT);
+            Moves.depose(plan, FaultKind.PARTITION_LEADER_MUTE);
+            FaultKind late =
+                    plan.onceIn(3) ? FaultKind.PACKETS_LATE_IN : FaultKind.PACKETS_LATE_OUT;
+            plan.fault(late, Target.LEADER, plan.between(0.5, 1.2));
+        }
+    }
+}

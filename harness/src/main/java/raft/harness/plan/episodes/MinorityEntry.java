@@ -1,0 +1,20 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.Cue;
+import raft.harness.faults.Target;
+
+/** A leader is cut off while an entry has reached only a minority. */
+final class MinorityEntry extends Episode {
+
+    MinorityEntry() {
+        super(CoverageGoal.OVERWRITTEN, Requirements.MESSAGES);
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        plan.hear(Cue.ENTRIES);
+        plan.join(plan.add(Moves.cut(plan), Target.SENDER, 0, PlanBuilder.ELECTED));
+        Moves.chase(plan, plan.oneOf(0, 1, 2));
+    }
+}

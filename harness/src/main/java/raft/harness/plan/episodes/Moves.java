@@ -1,0 +1,122 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.Cue;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+import raft.harness.faults.Trigger;
+
+/** The faults and sequences that several episodes share. */
+final class Moves {
+    private static final long FAST_CLOCK_PERCENT = 200;
+
+    /** Longer than most election timeouts. */
+    private static final double JUMP_ELECTIONS = 4.5;
+
+    private Moves() {}
+
+    static FaultKind cut(PlanBuilder plan) {
+        return plan.pick(FaultKind.PARTITION_ONE, FaultKind.PARTITION_MINORITY);
+    }
+
+    static FaultKind crash(PlanBuilder plan) {
+        return plan.pick(FaultKind.KILL_ONE, FaultKind.DISK_LOST_WRITES);
+    }
+
+    static FaultKind absence(PlanBuilder plan) {
+        return plan.pick(
+                FaultKind.PARTITION_ONE,
+                FaultKind.PARTITION_ONE,
+                FaultKind.PAUSE_ONE,
+                FaultKind.KILL_ONE);
+    }
+
+    /** Returns a fault after which the others must replace its node. Real nodes restart slowly. */
+    static FaultKind deposing(PlanBuilder plan) {
+        if (plan.cluster.isPaced()) {
+            return plan.onceIn(2)
+                    ? absence(plan)
+                    : plan.pick(
+                            cut(plan),
+                            cut(plan),
+                            FaultKind.PARTITION_MINORITY,
+                            FaultKind.PARTITION_LEADER_MUTE);
+        }
+        return plan.pick(
+                FaultKind.PARTITION_LEADER_ALONE,
+                FaultKind.PARTITION_LEADER_MINORITY,
+                FaultKind.PARTITION_LEADER_MUTE,
+                FaultKind.PACKETS_HOLD_LEADER,
+                FaultKind.PAUSE_LEADER,
+                FaultKind.KILL_LEADER,
+                FaultKind.DISK_LOST_WRITES_LEADER);
+    }
+
+    static FaultKind anyOutage(PlanBuilder plan) {
+        return plan.onceIn(3)
+                ? plan.pick(
+                        crash(plan), FaultKind.PARTITION_MAJORITY, FaultKind.PARTITION_LEADER_DEAF)
+                : deposing(plan);
+    }
+
+    /** Adds a fault that goes on beside the next ones. */
+    static void weather(PlanBuilder plan) {
+        FaultKind kind =
+                plan.pick(
+                        FaultKind.PACKETS_HOLD,
+                        FaultKind.PACKETS_HOLD_LEADER,
+                        FaultKind.PACKETS_DUPLICATE,
+                        FaultKind.PACKETS_LOSS,
+                        FaultKind.PACKETS_DELAY,
+                        FaultKind.PACKETS_REORDER,
+                        FaultKind.PARTITION_LINK,
+                        FaultKind.CLOCK_DRIFT,
+                        FaultKind.CLOCK_JUMP);
+        plan.add(
+                kind,
+                plan.cluster.isPaced() ? Target.ANY : kind.target(),
+                plan.between(0.5, 3),
+                Trigger.TIME);
+    }
+
+    /** Hits the leader until it has a successor. */
+    static void depose(PlanBuilder plan, FaultKind kind) {
+        plan.join(plan.add(kind, Target.LEADER, 0, PlanBuilder.ELECTED));
+    }
+
+    /**
+     * Deposes one leader after another. In some storms, a clock jumps to start each election at
+     * once.
+     */
+    static void chase(PlanBuilder plan, int count) {
+        for (int left = count; left > 0; left--) {
+            int deposed = plan.add(deposing(plan), Target.LEADER, 0, PlanBuilder.ELECTED);
+            if (plan.favourites.contains(FaultKind.CLOCK_JUMP_LEADER)) {
+                plan.idle(plan.onceIn(2) ? 0 : plan.between(0, 0.3));
+                expireTimer(plan, plan.oneOf(Target.REJOINED_LAST, Target.NOT_LEADER));
+            }
+            plan.join(deposed);
+            if (left > 1 && plan.onceIn(3)) {
+                plan.hear(Cue.ENTRIES, Cue.ACKNOWLEDGEMENT, Cue.REJECTION, Cue.COMMIT);
+            }
+        }
+    }
+
+    static void expireTimer(PlanBuilder plan, Target node) {
+        plan.begin(FaultKind.CLOCK_JUMP_LEADER, node, plan.millis(JUMP_ELECTIONS));
+    }
+
+    /**
+     * Deposes the leader, and favours the node that returned last. A fast clock does that even with
+     * pre-vote.
+     */
+    static void promoteRejoined(PlanBuilder plan) {
+        int haste = plan.begin(FaultKind.CLOCK_DRIFT, Target.REJOINED_LAST, FAST_CLOCK_PERCENT);
+        depose(plan, FaultKind.PARTITION_ONE);
+        plan.release(haste);
+    }
+
+    /** Cuts off the largest minority, until the others have taken a write. */
+    static void bareMajority(PlanBuilder plan, Target without) {
+        plan.fault(FaultKind.PARTITION_BARE_MAJORITY, without, 0);
+    }
+}

@@ -1,0 +1,28 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+
+/** Like {@link Comeback}, but a jump of its clock lets the old leader stand at once. */
+final class Reelection extends Episode {
+
+    Reelection() {
+        super(
+                CoverageGoal.LEADS_AGAIN,
+                Requirements.LEADER.nodes(5).with(FaultKind.CLOCK_JUMP_LEADER));
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        int hold = plan.onceIn(2) ? plan.begin(FaultKind.PACKETS_HOLD_LEADER, Target.LEADER) : 0;
+        Moves.depose(plan, FaultKind.PARTITION_MINORITY);
+        plan.idle(plan.between(0.05, 0.35));
+        Moves.expireTimer(plan, Target.REJOINED_LAST);
+        plan.await(PlanBuilder.ELECTED);
+        int cut = plan.begin(FaultKind.PARTITION_MINORITY, Target.LEADER);
+        plan.release(hold);
+        plan.idle(plan.between(0.2, 0.7));
+        plan.end(cut);
+    }
+}

@@ -1,0 +1,51 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.FaultKind;
+
+import java.util.Set;
+
+/**
+ * What an episode needs.
+ *
+ * @param faults the kinds without which it is pointless. Other impossible kinds are left out
+ * @param busyWorkload the registers for an episode that needs many writes; otherwise ""
+ */
+public record Requirements(
+        int nodesMin,
+        boolean leader,
+        boolean messages,
+        Set<FaultKind> faults,
+        String busyWorkload) {
+    static final Requirements NONE = new Requirements(1, false, false, Set.of(), "");
+    static final Requirements LEADER = new Requirements(3, true, false, Set.of(), "");
+    static final Requirements MESSAGES = new Requirements(3, true, true, Set.of(), "");
+
+    /**
+     * Each key gets a few writes and a final read, so no later write hides one that took effect
+     * twice.
+     */
+    static final String FEW_WRITES_PER_KEY = "register:keys=8,writes=4,reads=0";
+
+    Requirements nodes(int least) {
+        return new Requirements(least, leader, messages, faults, busyWorkload);
+    }
+
+    Requirements with(FaultKind... kinds) {
+        return new Requirements(nodesMin, leader, messages, Set.of(kinds), busyWorkload);
+    }
+
+    Requirements busy(String workload) {
+        return new Requirements(nodesMin, leader, messages, faults, workload);
+    }
+
+    public boolean isBusy() {
+        return !busyWorkload.isEmpty();
+    }
+
+    public boolean areMetBy(ClusterCapabilities cluster) {
+        return cluster.members().size() >= nodesMin
+                && (cluster.knowsLeader() || !leader)
+                && (cluster.hearsRaft() || !messages)
+                && cluster.faults().containsAll(faults);
+    }
+}

@@ -1,0 +1,30 @@
+package raft.harness.plan.episodes;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Target;
+
+/** A node returns with an old log, and an election follows. */
+final class Straggler extends Episode {
+
+    Straggler() {
+        super(CoverageGoal.STALE_CANDIDATE, Requirements.LEADER);
+    }
+
+    @Override
+    void write(PlanBuilder plan) {
+        int absence = plan.begin(Moves.absence(plan), plan.oneOf(Target.LEADER, Target.NOT_LEADER));
+        plan.idle(plan.between(0.5, 2.5));
+        for (int left = plan.oneOf(0, 0, 1, 2); left > 0; left--) {
+            FaultKind kind = Moves.deposing(plan);
+            plan.fault(kind, Target.LEADER, kind.restarts() ? 0 : plan.between(0.8, 1.5));
+            plan.await(PlanBuilder.WRITTEN);
+        }
+        plan.end(absence);
+        if (plan.onceIn(2)) {
+            Moves.chase(plan, plan.oneOf(1, 2));
+        } else {
+            Moves.bareMajority(plan, Target.LEADER);
+        }
+    }
+}

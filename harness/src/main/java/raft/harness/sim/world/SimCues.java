@@ -1,0 +1,53 @@
+package raft.harness.sim.world;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.core.Message;
+import raft.harness.cluster.Completion;
+import raft.harness.faults.Cue;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+/** Tells a run about the messages that its faults wait for. It changes no event. */
+final class SimCues {
+    private @Nullable Set<Cue> awaited;
+    private long leaderTerm;
+    private long commitIndex;
+
+    void await(Set<Cue> cues) {
+        awaited = cues;
+    }
+
+    void sent(SimNode from, SimNode to, Message message, Collection<Completion> run) {
+        if (awaited == null) {
+            return;
+        }
+        for (Cue cue : cuesOf(message)) {
+            if (cue == Cue.NEW_LEADER || awaited.contains(cue)) {
+                run.add(new Completion.Heard(cue, from.id.name(), to.id.name(), message.term()));
+            }
+        }
+    }
+
+    private List<Cue> cuesOf(Message message) {
+        return switch (message) {
+            case Message.VoteRequest _ -> List.of(Cue.VOTE_REQUEST);
+            case Message.VoteReply vote when vote.granted() -> List.of(Cue.VOTE);
+            case Message.AppendEntries append when append.term() > leaderTerm -> {
+                leaderTerm = append.term();
+                yield List.of(Cue.NEW_LEADER);
+            }
+            case Message.AppendEntries append when append.leaderCommit() > commitIndex -> {
+                commitIndex = append.leaderCommit();
+                yield List.of(Cue.COMMIT, Cue.ENTRIES);
+            }
+            case Message.AppendEntries _ -> List.of(Cue.ENTRIES);
+            case Message.AppendAccepted _ -> List.of(Cue.ACKNOWLEDGEMENT);
+            case Message.AppendRejected _ -> List.of(Cue.REJECTION);
+            case Message.InstallSnapshot _ -> List.of(Cue.SNAPSHOT);
+            default -> List.of();
+        };
+    }
+}
