@@ -13,6 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.PlannedFault;
+import raft.harness.plan.Keyed;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
+import raft.harness.plan.Simulation;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,7 +52,7 @@ final class ArchitectureTest {
                 "docker.engine | checker.history faults cluster system protocol base client host"
                         + " launcher",
                 "docker | faults cluster system protocol base client docker.engine host",
-                "plan | checker.history faults workload judge",
+                "plan | checker.history faults workload judge plan.episodes",
                 "coverage | faults",
                 "links | faults plan",
                 "messages | cluster faults judge plan program",
@@ -54,15 +61,14 @@ final class ArchitectureTest {
                         + " links messages plan program run sim",
                 "course | bin judge plan program sim",
                 "run | base checker checker.history checker.model faults workload cluster judge"
-                        + " plan report earlier",
+                        + " plan plan.episodes report earlier",
                 "follow | checker.history cluster system host run report",
                 "subject | faults workload host netns cluster system protocol judge run follow"
                         + " compose program docker docker.engine plan sim bin decode messages wire",
                 "why | checker checker.history cluster faults judge",
                 "report | checker.history checker.model checker.txn checker cluster judge faults"
                         + " earlier why",
-                "storms | checker.history cluster faults judge plan report shards checker run"
-                        + " search subject program",
+                "plan.episodes | faults",
                 "earlier | judge",
                 "serve | report",
                 "nightly | report judge shards",
@@ -105,7 +111,7 @@ final class ArchitectureTest {
 
     /** Plans and workloads must be deterministic. */
     @ParameterizedTest
-    @CsvSource({"workload", "faults"})
+    @CsvSource({"workload", "faults", "plan.episodes"})
     void purePackagesHaveNoClockAndNoUnseededRandomness(String owner) {
         noClasses()
                 .that()
@@ -126,6 +132,32 @@ final class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .resideInAPackage("java.net..")
+                .check(HARNESS);
+    }
+
+    /** Otherwise a seed could mean another run, although its digest has stayed the same. */
+    @Test
+    void onlyTheSimulationsPackagesTurnSeedsIntoScenarios() {
+        String[] covered =
+                Simulation.PACKAGES.stream()
+                        .map(name -> "raft.harness." + name + "..")
+                        .toArray(String[]::new);
+        DescribedPredicate<JavaClass> plans =
+                JavaClass.Predicates.belongToAnyOf(
+                        Scenario.class, FaultPlan.class, PlannedFault.class, SimOptions.class);
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(covered)
+                .and(
+                        DescribedPredicate.describe(
+                                "handle plans",
+                                one ->
+                                        one.getDirectDependenciesFromSelf().stream()
+                                                .anyMatch(use -> plans.test(use.getTargetClass()))))
+                .should()
+                .dependOnClassesThat(
+                        JavaClass.Predicates.assignableTo(java.util.random.RandomGenerator.class)
+                                .or(JavaClass.Predicates.belongToAnyOf(Keyed.class)))
                 .check(HARNESS);
     }
 }

@@ -32,6 +32,7 @@ import raft.shell.machine.DoctorCommand;
 import raft.shell.subject.InitCommand;
 import raft.shell.subject.ProjectFile;
 import raft.shell.test.NightlyCommand;
+import raft.shell.test.SearchCommand;
 import raft.shell.test.SimCommand;
 import raft.shell.test.TestCommand;
 import raft.shell.view.TextLines;
@@ -67,6 +68,7 @@ public final class Main implements Runnable {
     static final List<Class<?>> COMMANDS =
             List.of(
                     TestCommand.class,
+                    SearchCommand.class,
                     InitCommand.class,
                     NightlyCommand.class,
                     SimCommand.class,

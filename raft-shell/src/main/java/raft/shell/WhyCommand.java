@@ -145,7 +145,7 @@ public final class WhyCommand implements Callable<Integer> {
                             .findFirst()
                             .orElse(null);
             CampaignFolder.Found searched = CampaignFolder.newestFailure(histories.root());
-            // --model, --initial and --save need a history, but 'sim run' records none.
+            // --model, --initial and --save need a history, but 'raft search' records none.
             if (searched != null
                     && !checksAgain()
                     && save == null

@@ -55,7 +55,7 @@ final class WhyReplays {
         this.consent = consent;
     }
 
-    /** Explains a failure of 'sim run', which saves no history. */
+    /** Explains a failure of 'raft search', which saves no history. */
     int ofSearch(CampaignFolder.Found found) throws IOException {
         CampaignFolder.Failure failure = found.failure();
         Path file = found.scenarioInsteadOfSeed();
@@ -76,7 +76,7 @@ final class WhyReplays {
                     original, failure.what(), repeat, diagnosis(line, original, saved, false));
         }
         consent.require(nodesOf(line, saved), saved);
-        say("The newest violation is from 'sim run', seed " + failure.seed() + ".");
+        say("The newest violation is from 'raft search', seed " + failure.seed() + ".");
         Replayed replayed = replay(line + trust(), original);
         if (replayed.wasOtherRun) {
             histories.out().println();

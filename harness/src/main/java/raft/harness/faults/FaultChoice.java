@@ -285,6 +285,19 @@ public record FaultChoice(List<Request> requests) {
         return requests.stream().map(Request::label).toList();
     }
 
+    /**
+     * Returns whether a search may use a kind. A family stands for all its kinds, and not for its
+     * recipes.
+     */
+    public boolean allows(FaultKind kind) {
+        return requests.stream()
+                .anyMatch(
+                        one ->
+                                one.isForFamily()
+                                        ? one.label.equals(kind.family().label())
+                                        : one.allKinds().contains(kind));
+    }
+
     /** All kinds that may be injected, including those in recipes. */
     public Set<FaultKind> kinds() {
         Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);

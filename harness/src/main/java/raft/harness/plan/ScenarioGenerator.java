@@ -65,6 +65,12 @@ public record ScenarioGenerator(
                 new Load(registers, (double) rate, CLIENTS, Load.USUAL.timeout()));
     }
 
+    /** The same, without the random disturbances of the network and the disks. */
+    public Scenario onlyFaults(long seed) {
+        Scenario rough = scenario(seed);
+        return rough.with(rough.options().calm());
+    }
+
     /** Returns a run with many requests that has only one episode. */
     public Scenario repeating(Episode episode, SimOptions options) {
         String registers = episode.needs().isBusy() ? episode.needs().busyWorkload() : workload;

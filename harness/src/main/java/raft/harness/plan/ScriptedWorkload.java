@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Runs operations from a list, so that {@link Minimiser} can remove some of them.
+ * Runs operations from a list, so that {@link Shrinker} can remove some of them.
  *
  * <p>Operations start in order, each at its time. If an operation's process is busy, all later
  * operations wait too. If a process is replaced after an unknown outcome, its successor runs the

@@ -490,7 +490,7 @@ public record SimOptions(
     }
 
     /**
-     * Returns functions that each remove one kind of disturbance. {@link Minimiser} uses them to
+     * Returns functions that each remove one kind of disturbance. {@link Shrinker} uses them to
      * shrink a failing run.
      */
     public static List<UnaryOperator<SimOptions>> calmings() {

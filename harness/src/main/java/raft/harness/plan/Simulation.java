@@ -24,7 +24,7 @@ import java.util.zip.ZipFile;
  */
 public final class Simulation {
     /** The packages that decide which events happen in a run, and which of them break a rule. */
-    private static final List<String> PACKAGES =
+    public static final List<String> PACKAGES =
             List.of(
                     "bin",
                     "cluster",

@@ -71,6 +71,8 @@ public final class CampaignFolder {
      * @param plant the planted bug, or null
      * @param workload the workload, or null if each seed picks its own
      * @param program the user's program, or null for our own node
+     * @param commandDigest a checksum of the value of --run, which may hold secrets; or null
+     * @param faults the value of --faults, or null
      */
     public record Parameters(
             long fromSeed,
@@ -79,10 +81,19 @@ public final class CampaignFolder {
             @Nullable String plant,
             @Nullable String workload,
             @Nullable String program,
+            @Nullable String commandDigest,
+            @Nullable String faults,
             Shard shard,
             String commit,
             String java) {
-        private NodeChoice nodes() {
+        /** Earlier releases saved no digest of the command. */
+        boolean testsTheSameAs(Parameters now) {
+            return nodes().isSame(now.nodes())
+                    && Objects.equals(workload, now.workload)
+                    && (commandDigest == null || commandDigest.equals(now.commandDigest));
+        }
+
+        public NodeChoice nodes() {
             return new NodeChoice(program, plant);
         }
 
@@ -92,7 +103,17 @@ public final class CampaignFolder {
 
         private Parameters withShard(Shard other) {
             return new Parameters(
-                    fromSeed, count, workSeconds, plant, workload, program, other, commit, java);
+                    fromSeed,
+                    count,
+                    workSeconds,
+                    plant,
+                    workload,
+                    program,
+                    commandDigest,
+                    faults,
+                    other,
+                    commit,
+                    java);
         }
     }
 
@@ -105,6 +126,8 @@ public final class CampaignFolder {
      * @param repeat the command that repeats the run
      * @param explain the command that explains the failure
      * @param simulation see {@link Showed#simulation}
+     * @param needsFile whether the seed alone means another run
+     * @param staleRead see {@link raft.harness.judge.SavedFinding#staleRead}
      */
     public record Failure(
             long seed,
@@ -114,7 +137,9 @@ public final class CampaignFolder {
             String digest,
             String repeat,
             String explain,
-            String simulation) {
+            String simulation,
+            boolean needsFile,
+            boolean staleRead) {
         /** See {@link Rule#finder}. */
         @JsonProperty(access = JsonProperty.Access.READ_ONLY)
         public String finder() {
@@ -125,19 +150,6 @@ public final class CampaignFolder {
             return new Showed(simulation, Outcome.VIOLATION.label(), rule, digest, null, null);
         }
     }
-
-    /**
-     * The results of all shards of a search.
-     *
-     * @param failures sorted by seed
-     * @param missing shards without results
-     */
-    public record Merged(
-            CampaignFolder folder,
-            Parameters parameters,
-            Campaign.Totals totals,
-            List<Failure> failures,
-            List<Shard> missing) {}
 
     /**
      * A failure of a search.
@@ -151,7 +163,7 @@ public final class CampaignFolder {
          */
         public @Nullable Path scenarioInsteadOfSeed() {
             CampaignFolder search = new CampaignFolder(folder);
-            return failure.showed().isRepeatable()
+            return failure.showed().isRepeatable() && !failure.needsFile
                     ? null
                     : search.scenarios(failure.seed).filter(Files::exists).findFirst().orElse(null);
         }
@@ -201,7 +213,7 @@ public final class CampaignFolder {
      * @throws IllegalArgumentException if the parts belong to different searches; the message is
      *     meant for the user
      */
-    public static Merged merge(Path root, ShardFolders parts) throws IOException {
+    public static SearchResult merge(Path root, ShardFolders parts) throws IOException {
         Map<Shard, CampaignFolder> largest = new TreeMap<>();
         List<CampaignFolder> all =
                 parts.with("campaign.json").stream().map(CampaignFolder::new).toList();
@@ -222,7 +234,7 @@ public final class CampaignFolder {
         Parameters parameters = first.parameters().withShard(Shard.ALL);
         CampaignFolder merged = create(root, parameters.fromSeed(), Instant.now());
         List<Failure> failures = new ArrayList<>();
-        List<Campaign.Totals> each = new ArrayList<>();
+        List<SearchTotals> each = new ArrayList<>();
         for (CampaignFolder folder : largest.values()) {
             each.add(folder.totals());
             for (Failure failure : folder.failures()) {
@@ -244,11 +256,11 @@ public final class CampaignFolder {
         for (Failure failure : failures) {
             merged.failed(failure);
         }
-        Campaign.Totals totals = each.stream().reduce(Campaign.Totals::plus).orElseThrow();
-        merged.ended(parameters, totals);
+        SearchTotals totals = each.stream().reduce(SearchTotals::plus).orElseThrow();
+        merged.ended(parameters, totals, Map.of());
         List<Shard> missing = new ArrayList<>(Shard.split(shardCount));
         missing.removeAll(largest.keySet());
-        return new Merged(merged, parameters, totals, failures, missing);
+        return new SearchResult(merged, parameters, totals, failures, missing, null);
     }
 
     /**
@@ -301,6 +313,7 @@ public final class CampaignFolder {
                 for (Failure failure : search.failures()) {
                     Found found = new Found(search.path, failure);
                     if (failure.seed == seed.number()
+                            && !failure.needsFile
                             && seed.fits(failure.simulation)
                             && isAskedFor(found, parameters, query)) {
                         return found;
@@ -326,7 +339,7 @@ public final class CampaignFolder {
                         || ScenarioFile.read(file).options().nodeCount() <= query.nodeCount);
     }
 
-    private static List<CampaignFolder> newestFirst(Path root) throws IOException {
+    static List<CampaignFolder> newestFirst(Path root) throws IOException {
         Path searches = root.resolve("sim-seeds");
         if (!Files.isDirectory(searches)) {
             return List.of();
@@ -368,7 +381,7 @@ public final class CampaignFolder {
                 StandardOpenOption.APPEND);
     }
 
-    private List<Failure> failures() throws IOException {
+    List<Failure> failures() throws IOException {
         Path file = path.resolve("failures.jsonl");
         return !Files.exists(file)
                 ? List.of()
@@ -385,17 +398,14 @@ public final class CampaignFolder {
         if (line instanceof ObjectNode older) {
             List.of("scenario", "explain", "simulation")
                     .forEach(field -> older.putIfAbsent(field, StringNode.valueOf("")));
+            List.of("needsFile", "staleRead")
+                    .forEach(field -> older.putIfAbsent(field, older.booleanNode(false)));
         }
         return JSON.treeToValue(line, Failure.class);
     }
 
-    /** Saves the results of the whole campaign. */
-    public void ended(Parameters parameters, Campaign.Totals totals) throws IOException {
-        ended(parameters, totals, Map.of());
-    }
-
-    /** The same, with more fields for campaign.json. */
-    public void ended(Parameters parameters, Campaign.Totals totals, Map<String, Object> more)
+    /** Saves the results of the whole campaign, with more fields for campaign.json. */
+    public void ended(Parameters parameters, SearchTotals totals, Map<String, Object> more)
             throws IOException {
         Map<String, Object> document = new LinkedHashMap<>(more);
         JSON.valueToTree(parameters).forEachEntry(document::put);
@@ -418,7 +428,7 @@ public final class CampaignFolder {
         }
     }
 
-    private Parameters parameters() throws IOException {
+    Parameters parameters() throws IOException {
         JsonNode document = document("campaign.json", FileFormat.SEARCH);
         // Version 0.1.0 had no shards, and another way to say that each seed picks its workload.
         if (!document.has("shard") && document instanceof ObjectNode older) {
@@ -430,13 +440,13 @@ public final class CampaignFolder {
         return JSON.treeToValue(document, Parameters.class);
     }
 
-    private Campaign.Totals totals() throws IOException {
+    private SearchTotals totals() throws IOException {
         JsonNode document = document("campaign.json", FileFormat.SEARCH);
         JsonNode coverage =
                 Files.exists(path.resolve("coverage.json"))
                         ? document("coverage.json", FileFormat.COVERAGE)
                         : MissingNode.getInstance();
-        return new Campaign.Totals(
+        return new SearchTotals(
                 document.path("seeds").asLong(),
                 document.path("failures").asLong(),
                 document.path("unknownSeeds").valueStream().map(JsonNode::asLong).toList(),

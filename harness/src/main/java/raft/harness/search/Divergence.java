@@ -21,7 +21,7 @@ public final class Divergence {
     static String ofOtherSimulation() {
         return START
                 + "another version of the simulation saved that one, so use that version of the"
-                + " lab, or search again with 'sim run'.";
+                + " lab, or search again with 'raft search'.";
     }
 
     /** Describes a replay with the same simulation and the same options. */
@@ -32,7 +32,7 @@ public final class Divergence {
                                 + " deterministic, so undo the change, or look for the cause with"
                                 + " 'sim replay --check'."
                         : "the node's code or the saved file has changed, so undo the change, or"
-                                + " search again with 'sim run'.");
+                                + " search again with 'raft search'.");
     }
 
     /** Describes a replay of a saved session, which does not name its program. */

@@ -86,7 +86,7 @@ public record Reproduction(Scenario scenario, String note, Pass pass, Showed ori
                 showed.notReproduced()
                         + " "
                         + tried
-                        + " nearby seeds pass too, but the bug may still be there; 'sim run'"
+                        + " nearby seeds pass too, but the bug may still be there; 'raft search'"
                         + " searches further."
                         + obstacle(original, code, change),
                 Pass.DOUBTFUL,

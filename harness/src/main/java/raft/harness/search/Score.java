@@ -196,8 +196,8 @@ public final class Score {
                 Scenario small =
                         minimiseSeconds == 0
                                 ? null
-                                : new Minimiser(code, result, minimiseSeconds, (_, _) -> {})
-                                        .minimise(Scenario.ofSeed(count, RUN_MILLIS));
+                                : Shrinker.smallest(
+                                        scenario, code, minimiseSeconds, () -> false, (_, _) -> {});
                 return line(bug, result, count, simulated, seconds, small);
             }
             long before = cpuNanos();

@@ -8,6 +8,7 @@ import raft.harness.sim.SimRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 
 /**
  * A failing run that was made smaller and saved.
@@ -28,20 +29,18 @@ public record Shrunk(Scenario scenario, SimRun.Result result, String difference)
             NodeCode code,
             NodeChoice nodes,
             int seconds,
+            BooleanSupplier stopped,
             Path file)
             throws IOException, InterruptedException {
         ScenarioFile.write(file, scenario, Showed.of(failure, nodes).by(code.program()));
         var _ =
-                new Minimiser(
-                                code,
-                                failure,
-                                seconds,
-                                (smaller, result) ->
-                                        save(
-                                                file,
-                                                smaller,
-                                                Showed.of(result, nodes).by(code.program())))
-                        .minimise(scenario);
+                Shrinker.smallest(
+                        scenario,
+                        code,
+                        seconds,
+                        stopped,
+                        (smaller, result) ->
+                                save(file, smaller, Showed.of(result, nodes).by(code.program())));
         Scenario saved = ScenarioFile.read(file);
         SimRun.Result result = SimRun.run(saved, code, null);
         String difference = SelfCheck.check(saved, code);
@@ -51,6 +50,12 @@ public record Shrunk(Scenario scenario, SimRun.Result result, String difference)
                 difference.isEmpty()
                         ? ScenarioFile.showed(file).difference(result, nodes)
                         : difference);
+    }
+
+    /** Says whether the saved file repeats the run. */
+    public String secondRun() {
+        return "a second run gave "
+                + (difference.isEmpty() ? "the same events" : "other events: " + difference);
     }
 
     private static void save(Path file, Scenario smaller, Showed showed) {

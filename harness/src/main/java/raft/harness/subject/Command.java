@@ -163,7 +163,7 @@ final class Command implements Subject {
     }
 
     @Override
-    public boolean searchesInRealTime() {
+    public boolean offersSearch() {
         return choice.image() == null;
     }
 

@@ -1,5 +1,7 @@
 package raft.harness.subject;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.bin.ProgramClusters;
 import raft.harness.bin.ProgramRuns;
 import raft.harness.bin.ProgramSettings;
@@ -27,6 +29,7 @@ public final class Programs implements Subject {
     private final Choice choice;
     private final Program program;
     private Abilities abilities = Abilities.NONE;
+    private @Nullable ProgramRuns runs;
 
     Programs(Choice choice, String bin) throws IOException {
         this.choice = choice;
@@ -43,7 +46,10 @@ public final class Programs implements Subject {
 
     /** Returns the runs of the program in virtual time. Only if {@link #isVirtual}. */
     public ProgramRuns runs() {
-        return new ProgramRuns(program, abilities);
+        if (runs == null) {
+            runs = new ProgramRuns(program, abilities);
+        }
+        return runs;
     }
 
     /** Returns why no program can run a workload, or "". */
@@ -76,6 +82,7 @@ public final class Programs implements Subject {
     @Override
     public void prepare(List<String> members) throws IOException, InterruptedException {
         abilities = Contact.with(program, members);
+        runs = null;
     }
 
     @Override
@@ -100,8 +107,13 @@ public final class Programs implements Subject {
     }
 
     @Override
-    public boolean searchesInRealTime() {
-        return !isVirtual();
+    public boolean offersSearch() {
+        return true;
+    }
+
+    @Override
+    public NodeCode code() {
+        return runs().code();
     }
 
     @Override

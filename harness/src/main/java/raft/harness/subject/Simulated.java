@@ -52,7 +52,7 @@ public final class Simulated implements Subject {
     }
 
     @Override
-    public NodeCode travelCode() throws IOException {
+    public NodeCode code() throws IOException {
         return code(Subjects.plantedBug(choice, _ -> {}), lab);
     }
 

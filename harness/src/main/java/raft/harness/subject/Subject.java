@@ -76,8 +76,10 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
         return false;
     }
 
-    /** Returns whether its clocks can run fast, so that a search can try many storms on it. */
-    default boolean searchesInRealTime() {
+    /**
+     * Returns whether it is a program of the user that the lab can search, in either kind of time.
+     */
+    default boolean offersSearch() {
         return false;
     }
 
@@ -85,6 +87,11 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
      * Returns its nodes for a simulation in which the user can go back. Only if {@link #isVirtual}.
      */
     default NodeCode travelCode() throws IOException {
+        return code();
+    }
+
+    /** Returns its nodes for simulated runs. Only if {@link #isVirtual}. */
+    default NodeCode code() throws IOException {
         throw new IllegalStateException("these nodes run in real time");
     }
 

@@ -14,10 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import raft.harness.plan.Keyed;
 import raft.harness.plan.Scenario;
 import raft.harness.run.PlantedBug;
-import raft.harness.search.Minimiser;
 import raft.harness.search.ScenarioFile;
 import raft.harness.search.SelfCheck;
 import raft.harness.search.Showed;
+import raft.harness.search.Shrinker;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -144,8 +144,8 @@ final class SimulationTest {
         SimRun.Result first = SimRun.run(scenario, code, null);
         List<Scenario> steps = new ArrayList<>();
         Scenario small =
-                new Minimiser(code, first, 5, (smaller, _) -> steps.add(smaller))
-                        .minimise(scenario);
+                Shrinker.smallest(
+                        scenario, code, 5, () -> false, (smaller, _) -> steps.add(smaller));
         assertThat(steps).endsWith(small);
         assertThat(small.plan().faults().size()).isLessThan(scenario.plan().faults().size());
         Path file = folder.resolve("scenario.json");

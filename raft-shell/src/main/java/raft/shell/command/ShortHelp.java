@@ -45,6 +45,8 @@ public final class ShortHelp {
                     List.of(WHAT, CLIENT, new Group("The cluster", "--nodes", "--seed")),
                     "nightly",
                     usual("--budget --workload --faults --cluster --nodes --fresh"),
+                    "search",
+                    usual("--bin --run --bug --count --budget --nodes --faults --workload"),
                     "sim run",
                     usual("--bin --run --bug --count --budget --seed --time-limit --workload"),
                     "why",

@@ -14,6 +14,8 @@ import raft.shell.test.SimScoreCommand;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.time.Duration;
+
 /** The commands of {@code sim} in version 0.1.0 that could do more than today's, or did less. */
 @Command(
         name = "sim",
@@ -30,8 +32,8 @@ final class OldSim {
         @Nullable Integer minimise;
 
         @Override
-        protected int shrinkSeconds() {
-            return minimise == null ? super.shrinkSeconds() : minimise;
+        protected @Nullable Duration shrinking() {
+            return minimise == null ? super.shrinking() : Duration.ofSeconds(minimise);
         }
     }
 

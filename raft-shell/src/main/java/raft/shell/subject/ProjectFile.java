@@ -72,6 +72,11 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
     public interface User {
         /** Receives the line to print first. */
         void tookOptions(String line);
+
+        /** Returns false for an option that it takes only from the command line. */
+        default boolean takes(String option) {
+            return true;
+        }
     }
 
     /** The file and line of each option that the command took, by the option's long name. */
@@ -113,7 +118,7 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
                 places.clear();
                 return false;
             }
-            if (known == null) {
+            if (known == null || (spec.userObject() instanceof User user && !user.takes(name))) {
                 leaveOut(option, file, spec);
                 ignored.add(name + " in line " + option.name().line());
                 continue;

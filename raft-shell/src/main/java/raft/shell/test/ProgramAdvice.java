@@ -46,7 +46,7 @@ record ProgramAdvice(Programs tested, Settings settings) {
         String workload = settings.load().workload();
         return tested.isVirtual() && tested.choice().binArguments().isEmpty()
                 ? "One run proves little. Search more: "
-                        + ShellWords.lab("sim run")
+                        + ShellWords.lab("search")
                         + bin()
                         + (workload.matches(Scenario.REGISTER + "(:repeat=on)?")
                                 ? ""

@@ -13,21 +13,15 @@ import raft.harness.plan.Settings;
 import raft.harness.plan.SimOptions;
 import raft.harness.program.Abilities;
 import raft.harness.program.ProgramFiles;
-import raft.harness.search.Campaign;
 import raft.harness.search.ScenarioFile;
-import raft.harness.shards.Shard;
 import raft.harness.subject.Programs;
 import raft.harness.workload.Workloads;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 
 /**
  * The part of {@code ./raft test} that exists only for a program of {@code --bin}. Above all, it
@@ -49,8 +43,6 @@ final class ProgramTest {
 
     /** The chapter whose rules a run follows: the one that has failed, if any. */
     private @Nullable Integer chapter;
-
-    private SearchTally searched = SearchTally.NONE;
 
     ProgramTest(Programs tested, ProgramTestOptions options) {
         this.tested = tested;
@@ -85,54 +77,6 @@ final class ProgramTest {
     /** Returns the violation that the scenario of {@code --replay} showed, or null. */
     @Nullable SavedFinding replayedFinding() throws IOException {
         return options.replay == null ? null : ScenarioFile.showed(options.replay).finding();
-    }
-
-    /** Returns what {@link #search} has covered. */
-    SearchTally searched() {
-        return searched;
-    }
-
-    /**
-     * Tries short runs with one seed after another, if {@code --search} asks for it.
-     *
-     * @return the first run that failed, or null
-     */
-    @Nullable Scenario search(
-            long firstSeed,
-            int nodes,
-            String workload,
-            BooleanSupplier stopped,
-            Consumer<String> out)
-            throws InterruptedException {
-        Duration search = options.search;
-        if (search == null || !tested.isVirtual()) {
-            return null;
-        }
-        ProgramRuns runs = tested.runs();
-        LongFunction<Scenario> scenarios =
-                seed -> runs.scenario(seed, nodes, ProgramRuns.SEARCH_MILLIS, workload);
-        TreeSet<Long> failed = new TreeSet<>();
-        Campaign.Totals totals =
-                Campaign.run(
-                        runs.code(),
-                        firstSeed,
-                        Integer.MAX_VALUE,
-                        Shard.ALL,
-                        search,
-                        Runtime.getRuntime().availableProcessors(),
-                        stopped,
-                        scenarios,
-                        (seed, _) -> !failed.add(seed),
-                        _ -> {});
-        searched = new SearchTally(totals.seedCount(), totals.messages());
-        out.accept(
-                "searched "
-                        + totals.seedCount()
-                        + " seeds; "
-                        + (failed.isEmpty()
-                                ? "none failed"
-                                : "seed " + failed.first() + " failed, and runs again"));
-        return failed.isEmpty() ? null : scenarios.apply(failed.first());
     }
 
     /** Warns if a program in virtual time answers differently in two runs of one seed. */

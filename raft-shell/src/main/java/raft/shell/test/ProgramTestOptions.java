@@ -33,8 +33,8 @@ final class ProgramTestOptions {
             paramLabel = "DURATION",
             converter = DurationOption.class,
             description =
-                    "with --bin or --run: first search as 'sim run' does for this long, and show a"
-                            + " run that fails")
+                    "with --bin or --run: first search as 'raft search' does for this long, and"
+                        + " show a run that fails")
     @Nullable Duration search;
 
     /**

@@ -2,7 +2,8 @@ package raft.shell.test;
 
 import picocli.CommandLine;
 
-import raft.harness.faults.FaultKind;
+import raft.harness.coverage.Coverage;
+import raft.harness.coverage.CoverageSummary;
 import raft.harness.faults.Promise;
 import raft.harness.files.ShellWords;
 import raft.harness.plan.Scenario;
@@ -10,21 +11,26 @@ import raft.harness.report.Explained;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
-import raft.harness.storms.Finding;
-import raft.harness.storms.RunResult;
-import raft.harness.storms.SearchResult;
-import raft.harness.storms.SearchStatistics;
-import raft.harness.storms.SearchVerdict;
+import raft.harness.search.CampaignFolder;
+import raft.harness.search.ClusterResults;
+import raft.harness.search.Finding;
+import raft.harness.search.RunResult;
+import raft.harness.search.SearchResult;
+import raft.harness.search.SearchVerdict;
+import raft.harness.search.Showed;
+import raft.harness.shards.ShardFolders;
 import raft.shell.view.DiagnosisView;
 import raft.shell.view.TextLines;
 
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The text of a search in real time: its findings, what it has covered, and its verdict. */
+/** The text of a search: its findings, what it has covered, and its verdict. */
 final class SearchReport {
     private static final int FAULTS_SHOWN_MAX = 12;
 
@@ -44,29 +50,46 @@ final class SearchReport {
             out.println();
         }
         printFaults(finding, out);
-        out.println("  To explain: " + explain(finding));
-        out.println("  To repeat at true speed: " + repeat(finding));
+        out.println("  To explain: " + finding.explain());
+        out.println("  To repeat at true speed: " + finding.repeat());
         out.println();
         out.flush();
     }
 
-    /** Lists the findings, the most serious first, and prints the conclusion. */
-    static void print(SearchResult result, PrintWriter out) {
-        int number = 0;
-        for (Finding finding : result.findings()) {
-            out.println(
-                    "Finding "
-                            + ++number
-                            + ": "
-                            + finding.kind().words()
-                            + " ("
-                            + finding.rule()
-                            + ")");
-        }
-        SimOutput.printWrapped(out, conclusion(result));
+    static List<String> lines(CampaignFolder.Failure failure, String commit, String java) {
+        List<String> lines =
+                new ArrayList<>(List.of("seed " + failure.seed() + ": " + failure.scenario()));
+        failure.what().lines().forEach(line -> lines.add("  " + line));
+        lines.add(
+                "  repeat it: %s   (commit %s, java %s)".formatted(failure.repeat(), commit, java));
+        lines.add("  explain it: " + failure.explain());
+        return lines;
     }
 
-    private static String words(SearchResult.Unconfirmed one) {
+    /** Prints the failures of merged shards, and where their files are now. */
+    static void printFailures(SearchResult merged, PrintWriter out) {
+        CampaignFolder.Parameters search = merged.parameters();
+        merged.failures()
+                .forEach(one -> lines(one, search.commit(), search.java()).forEach(out::println));
+        for (CampaignFolder.Failure failure : merged.firstOfEachRule()) {
+            long seed = failure.seed();
+            if (Files.exists(merged.folder().plan(seed))) {
+                out.println(
+                        "the plan of seed "
+                                + seed
+                                + " for --plan: "
+                                + ShortPath.of(merged.folder().plan(seed)));
+            }
+            Path file = merged.folder().scenario(seed);
+            if (Files.exists(file)) {
+                out.println("seed " + seed + " shrunk:");
+                out.println(
+                        "  ./raft sim replay " + ShortPath.argument(file) + search.nodes().words());
+            }
+        }
+    }
+
+    private static String words(ClusterResults.Unconfirmed one) {
         return "Not counted: "
                 + one.suspicion().kind().words()
                 + " with fast clocks, "
@@ -84,37 +107,93 @@ final class SearchReport {
                 + ShortPath.of(failure.folder());
     }
 
-    /** Names the usual sizes and faults that no storm has had. */
-    private static List<String> untried(SearchStatistics sums) {
-        List<String> left = new ArrayList<>();
-        Stream.of(3, 5)
-                .filter(size -> !sums.sizes().contains(size))
-                .forEach(size -> left.add(size + " nodes"));
-        if (sums.kinds().stream().noneMatch(FaultKind::restarts)) {
-            left.add("restarts");
+    /** Returns what a search has checked and reached. */
+    static List<String> coverage(SearchResult result) {
+        List<String> lines = new ArrayList<>(result.totals().messages().lines());
+        Coverage coverage = result.totals().coverage();
+        if (coverage != null) {
+            lines.addAll(
+                    CoverageSummary.lines(
+                            coverage,
+                            result.parameters().faults() == null
+                                    ? "search longer"
+                                    : "allow more --faults"));
         }
-        if (sums.kinds().stream()
-                .noneMatch(kind -> kind.restarts() && kind.family() == FaultKind.Family.DISK)) {
-            left.add("power losses");
-        }
-        left.addAll(List.of("wrong clocks", "damaged files", "changes of members"));
-        return left;
+        return lines;
     }
 
-    /** Returns what a search has covered, and then its verdict. */
-    static List<String> conclusion(SearchResult totals) {
-        List<String> lines = new ArrayList<>(totals.messages().lines());
-        totals.failures().forEach(run -> lines.add(words(run)));
-        totals.unconfirmed().forEach(one -> lines.add(words(one)));
-        if (totals.findings().isEmpty() && totals.statistics().stormCount() > 0) {
-            lines.add("Not tried: " + String.join(", ", untried(totals.statistics())) + ".");
+    /** Returns the findings of a search in real time, its coverage, and its verdict. */
+    static List<String> conclusion(SearchResult result, ClusterResults clusters) {
+        List<String> lines = new ArrayList<>();
+        for (Finding finding : clusters.findings()) {
+            lines.add(
+                    "Finding %d: %s (%s)"
+                            .formatted(lines.size() + 1, finding.kind().words(), finding.rule()));
         }
-        SearchVerdict verdict = totals.verdict();
+        clusters.failures().forEach(run -> lines.add(words(run)));
+        clusters.unconfirmed().forEach(one -> lines.add(words(one)));
+        lines.addAll(coverage(result));
+        SearchVerdict verdict = clusters.verdict();
         if (!verdict.caveat().isEmpty()) {
             lines.add((verdict.isInconclusive() ? "NOT ENOUGH: " : "Warning: ") + verdict.caveat());
         }
-        lines.add(summary(totals));
+        lines.add(summary(clusters));
         return lines;
+    }
+
+    /**
+     * Prints the end of a search.
+     *
+     * @param why the command that explains the newest failure in virtual time
+     */
+    static void printEnd(SearchResult result, boolean hasLimit, String why, PrintWriter out) {
+        if (result.clusters() != null) {
+            SimOutput.printWrapped(out, conclusion(result, result.clusters()));
+            return;
+        }
+        SimOutput.printWrapped(out, coverage(result));
+        if (result.lacksSituations()) {
+            out.println(
+                    "some situations never occurred, although this many seeds should reach all of"
+                        + " them");
+        }
+        if (!result.missing().isEmpty()) {
+            out.println(ShardFolders.words(result.missing()));
+        }
+        CampaignFolder.Parameters search = result.parameters();
+        boolean isEarly =
+                !hasLimit
+                        && !result.failures().isEmpty()
+                        && result.totals().seedCount() < search.count() / search.shard().of();
+        out.println(
+                result.totals().words() + (isEarly ? "; stopped early, use --count for more" : ""));
+        if (!result.neverSucceeded().isEmpty()) {
+            String workload =
+                    search.workload() == null
+                            ? ""
+                            : " --workload " + ShellWords.quoted(search.workload());
+            out.println(
+                    "NOT ENOUGH EVIDENCE: no "
+                            + String.join(" or ", result.neverSucceeded())
+                            + " succeeded in any run.");
+            out.println("Run more seeds, or find the cause in a run without faults:");
+            out.println(
+                    "  "
+                            + ShellWords.lab("test --faults none")
+                            + workload
+                            + search.nodes().words());
+        }
+        out.println("Saved in " + ShortPath.of(result.folder().path()));
+        if (!result.failures().isEmpty()) {
+            // A failure in real time cannot be replayed, so only its own run explains it.
+            CampaignFolder.Failure first = result.failures().getFirst();
+            out.println(
+                    "To explain: "
+                            + (Showed.REAL_TIME.equals(first.simulation())
+                                    ? first.explain()
+                                    : why));
+        }
+        out.flush();
     }
 
     private static void printFaults(Finding finding, PrintWriter out) {
@@ -170,16 +249,8 @@ final class SearchReport {
         }
     }
 
-    static String explain(Finding finding) {
-        return ShellWords.lab("why ") + ShortPath.argument(finding.run().folder());
-    }
-
-    static String repeat(Finding finding) {
-        return finding.repeat() + " --test-count 5";
-    }
-
     /** Returns the verdict of a search, in one line. */
-    private static String summary(SearchResult totals) {
+    private static String summary(ClusterResults totals) {
         int count = totals.findings().size();
         String verdict =
                 switch (totals.verdict().outcome()) {

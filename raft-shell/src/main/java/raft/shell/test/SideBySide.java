@@ -6,7 +6,6 @@ import raft.harness.report.Results;
 import raft.harness.run.RunFolder;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -85,16 +84,6 @@ final class SideBySide {
             RunFolder.pointLatest(root.toAbsolutePath(), Path.of(kept.run()).toAbsolutePath());
         }
         return new Ending(kept, all.others.size());
-    }
-
-    /** Returns 1 if the system does not say. */
-    static double machineLoad() {
-        double load =
-                ManagementFactory.getOperatingSystemMXBean()
-                                instanceof com.sun.management.OperatingSystemMXBean system
-                        ? system.getCpuLoad()
-                        : -1;
-        return load >= 0 ? load : 1;
     }
 
     private static boolean isViolation(Results results) {

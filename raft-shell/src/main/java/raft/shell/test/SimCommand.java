@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "sim",
         mixinStandardHelpOptions = true,
-        header = "Search many runs for bugs; replay and shrink failures",
+        header = "Replay and shrink simulated runs; score planted bugs",
         description =
                 "Search many runs for bugs. In virtual time, a seed always gives the same run.",
         footer = {"", "Examples:", "  ./raft sim run --count 1000", "  ./raft sim replay 42"},

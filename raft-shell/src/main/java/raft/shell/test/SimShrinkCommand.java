@@ -9,9 +9,9 @@ import picocli.CommandLine.Spec;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.plan.Scenario;
-import raft.harness.search.Minimiser;
 import raft.harness.search.Original;
 import raft.harness.search.Reproduction;
+import raft.harness.search.Shrinker;
 import raft.harness.search.Shrunk;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.SimRun;
@@ -80,8 +80,9 @@ final class SimShrinkCommand implements Callable<Integer> {
         SimOutput.print(
                 spec.commandLine().getErr(),
                 "shrinking for up to " + budget + " s; " + file + " holds the smallest run so far");
-        Shrunk small = Shrunk.of(scenario, first, code, chosen.nodeChoice(), budget, file);
-        String difference = small.difference();
+        Shrunk small =
+                Shrunk.of(scenario, first, code, chosen.nodeChoice(), budget, () -> false, file);
+
         SimRun.Result last = small.result();
         SimOutput.print(
                 out,
@@ -91,13 +92,9 @@ final class SimShrinkCommand implements Callable<Integer> {
                         + first.eventCount()
                         + " -> "
                         + last.eventCount());
-        SimOutput.print(out, Minimiser.size(scenario) + " -> " + Minimiser.size(small.scenario()));
+        SimOutput.print(out, Shrinker.size(scenario) + " -> " + Shrinker.size(small.scenario()));
         SimOutput.print(out, last.judgment().words());
-        SimOutput.print(
-                out,
-                difference.isEmpty()
-                        ? "a second run gave the same events"
-                        : "a second run gave other events: " + difference);
+        SimOutput.print(out, small.secondRun());
         SimOutput.print(
                 out,
                 "Repeat it: "

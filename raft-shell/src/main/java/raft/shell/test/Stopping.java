@@ -1,11 +1,14 @@
 package raft.shell.test;
 
+import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.run.Interruptible;
+import raft.shell.command.ExitStatus;
 import raft.shell.command.ShutdownHook;
 import raft.shell.live.Session;
 
+import java.io.PrintWriter;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,6 +26,7 @@ final class Stopping implements AutoCloseable {
     private final CountDownLatch finished = new CountDownLatch(1);
     private final @Nullable Session shell;
     private final IntSupplier status;
+    private @Nullable Object signalBefore;
     private final Thread hook = new Thread(this::stopAndWait, "stop");
 
     /**
@@ -36,6 +40,24 @@ final class Stopping implements AutoCloseable {
         if (shell != null) {
             shell.onInterrupt(this::request);
         }
+    }
+
+    /** For runs in memory, whose processes a shutdown would end at once. A second Ctrl-C quits. */
+    static Stopping bySignal(PrintWriter err) {
+        Stopping stop = new Stopping(null, () -> ExitStatus.FAILURE);
+        ShutdownHook.remove(stop.hook);
+        stop.signalBefore =
+                Signals.register(
+                        "INT",
+                        () -> {
+                            if (stop.requested.getAndSet(true)) {
+                                System.exit(ExitStatus.FAILURE);
+                            }
+                            SimOutput.print(
+                                    err,
+                                    "waiting for the last runs; press Ctrl-C again to quit now");
+                        });
+        return stop;
     }
 
     boolean isRequested() {
@@ -66,6 +88,9 @@ final class Stopping implements AutoCloseable {
     public void close() {
         if (shell != null) {
             shell.onInterrupt(null);
+        }
+        if (signalBefore != null) {
+            Signals.unregister("INT", signalBefore);
         }
         finished.countDown();
         ShutdownHook.remove(hook);

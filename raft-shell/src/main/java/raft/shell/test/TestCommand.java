@@ -13,6 +13,7 @@ import picocli.CommandLine.Spec;
 import raft.harness.course.Course;
 import raft.harness.docker.engine.EngineException;
 import raft.harness.files.FileTools;
+import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Gate;
 import raft.harness.plan.Asked;
 import raft.harness.plan.Scenario;
@@ -20,9 +21,13 @@ import raft.harness.plan.Seed;
 import raft.harness.plan.Settings;
 import raft.harness.report.Comparison;
 import raft.harness.report.Results;
-import raft.harness.shards.Shard;
-import raft.harness.storms.SearchOptions;
-import raft.harness.storms.SearchResult;
+import raft.harness.search.ClusterResults;
+import raft.harness.search.ScenarioFile;
+import raft.harness.search.Search;
+import raft.harness.search.SearchListener;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.SearchResult;
+import raft.harness.search.SearchTotals;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -54,7 +59,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
 
 /** {@code ./raft test}: one run, from parameters to verdict. */
 @Command(
@@ -142,7 +146,7 @@ public final class TestCommand
     private String fromFile = "";
 
     private boolean isLastTest;
-    private SearchTally searched = SearchTally.NONE;
+    private @Nullable SearchTotals searched;
     private List<Gate> searchGates = List.of();
     private volatile int status = ExitStatus.FAILURE;
 
@@ -250,9 +254,7 @@ public final class TestCommand
             var _ = Subjects.of(choice.against(against), LabFiles.HERE);
         }
         String problem =
-                programs.problem(
-                        request.program() != null,
-                        request.program() != null || request.subject().searchesInRealTime());
+                programs.problem(request.program() != null, request.subject().offersSearch());
         require(problem.isEmpty(), problem);
         String refusal = request.subject().whyNot(request.asked().workload());
         if (request.program() != null && !refusal.isEmpty()) {
@@ -272,11 +274,12 @@ public final class TestCommand
     }
 
     /** Runs the tests of {@code --test-count}, until one is not valid. */
-    private void runAll(TestRequest request, Stopping stop)
-            throws IOException, InterruptedException {
+    private void runAll(TestRequest given, Stopping stop) throws IOException, InterruptedException {
         long firstSeed =
                 seed == null ? new SplittableRandom().nextLong(1, 1_000_000_000) : seed.number();
-        if (programs.search != null && searchFinds(request, programs.search, firstSeed, stop)) {
+        TestRequest request =
+                programs.search == null ? given : search(given, programs.search, firstSeed, stop);
+        if (request == null) {
             return;
         }
         for (int done = 0; done < testCount; done++) {
@@ -285,7 +288,7 @@ public final class TestCommand
             }
             isLastTest = done + 1 == testCount;
             status = ExitStatus.FAILURE;
-            OneTest test = plan(request, firstSeed + done, stop::isRequested);
+            OneTest test = plan(request, firstSeed + done);
             Results results = run(test, stop);
             if (against != null && !stop.isRequested()) {
                 compare(test, results, against, stop);
@@ -303,51 +306,68 @@ public final class TestCommand
         }
     }
 
-    /**
-     * Searches nodes in real time. Returns whether that has found something, which is then printed.
-     */
-    private boolean searchFinds(TestRequest request, Duration budget, long firstSeed, Stopping stop)
+    /** Returns the test that follows a search, or null if its finding has been printed instead. */
+    private @Nullable TestRequest search(
+            TestRequest request, Duration budget, long firstSeed, Stopping stop)
             throws IOException, InterruptedException {
         Subject subject = request.subject();
         subject.prepare(request.members());
-        if (!subject.searchesInRealTime()) {
-            return false;
-        }
-        StormSearching searching =
-                new StormSearching(
-                        subject, root(), spec.commandLine(), stop, output != OutputForm.JSON);
+        SearchOptions options = SearchConsole.options(subject, root());
         String workload = request.asked().workload();
-        SearchResult totals =
-                searching.run(
-                        new SearchOptions(
-                                StormSearching.sizes(
-                                        subject, keepsSize() ? request.members().size() : 0),
-                                workload.equals(Scenario.REGISTER) ? null : workload,
-                                null,
-                                request.asked().waived(),
-                                firstSeed,
-                                Integer.MAX_VALUE,
-                                Shard.ALL,
-                                budget,
-                                StormSearching.WIDTH_MAX,
-                                StormSearching.SHRINKING,
-                                SearchOptions.End.ANY_FINDING));
-        searched = new SearchTally(totals.statistics().stormCount(), totals.messages());
-        if (totals.findings().isEmpty()) {
-            printer().tellWrapped(SearchReport.conclusion(totals));
-            searchGates = totals.verdict().failedGates();
-            if (totals.sample() != null) {
-                FileTools.deleteTree(totals.sample().folder());
+        options.workload = workload.equals(Scenario.REGISTER) ? null : workload;
+        options.nodes = keepsSize() || subject.isVirtual() ? request.members().size() : 0;
+        options.waived = request.asked().waived();
+        options.firstSeed = firstSeed;
+        options.budget = budget;
+        options.failsFast = true;
+        options.isSaved = false;
+        if (subject.isVirtual()) {
+            options.jobs = Runtime.getRuntime().availableProcessors();
+            options.shrinking = Duration.ZERO;
+        }
+        SearchResult result;
+        try (var console =
+                new SearchConsole(
+                        spec.commandLine(),
+                        stop::isRequested,
+                        output != OutputForm.JSON && !subject.isVirtual())) {
+            result = Search.run(subject, options, console);
+        }
+        searched = result.totals();
+        ClusterResults clusters = result.clusters();
+        if (clusters == null) {
+            return firstFailed(request, result);
+        }
+        if (clusters.findings().isEmpty()) {
+            printer().tellWrapped(SearchReport.conclusion(result, clusters));
+            searchGates = clusters.verdict().failedGates();
+            if (clusters.sample() != null) {
+                FileTools.deleteTree(clusters.sample().folder());
             }
-            return false;
+            return request;
         }
         status = ExitStatus.VIOLATION;
         if (output == OutputForm.JSON) {
-            printer().printJson(totals.runs().getFirst().results(), searched);
+            printer()
+                    .printJson(clusters.runs().getFirst().results(), searched, CoverageTotals.NONE);
         } else {
-            SearchReport.print(totals, spec.commandLine().getOut());
+            SimOutput.printWrapped(
+                    spec.commandLine().getOut(), SearchReport.conclusion(result, clusters));
         }
-        return true;
+        return null;
+    }
+
+    /** A failure in virtual time runs again, to get its report. */
+    private TestRequest firstFailed(TestRequest request, SearchResult result) throws IOException {
+        printer().tellWrapped(SearchReport.coverage(result));
+        String count = "searched " + result.totals().seedCount() + " seeds; ";
+        if (result.failures().isEmpty()) {
+            tell(count + "none failed");
+            return request;
+        }
+        long failed = result.failures().getFirst().seed();
+        tell(count + "seed " + failed + " failed, and runs again");
+        return request.repeating(ScenarioFile.read(result.folder().wholeScenario(failed)));
     }
 
     private Path root() {
@@ -359,8 +379,7 @@ public final class TestCommand
     }
 
     /** Decides all about one test, and prints what is about to happen. */
-    OneTest plan(TestRequest given, long nextSeed, BooleanSupplier stopped)
-            throws IOException, InterruptedException {
+    OneTest plan(TestRequest given, long nextSeed) throws IOException, InterruptedException {
         Choice choice = given.subject().choice();
         EngineException problem = choice.leavesClusterOpen() ? ClusterKind.engineProblem() : null;
         TestRequest request =
@@ -377,18 +396,6 @@ public final class TestCommand
         ProgramTest program = request.program();
         if (program != null) {
             tell(cluster);
-            Scenario failed =
-                    program.search(
-                            nextSeed,
-                            request.members().size(),
-                            request.asked().workload(),
-                            stopped,
-                            this::tell);
-            if (subject.isVirtual()) {
-                searched = program.searched();
-                printer().tellWrapped(searched.messages().lines());
-            }
-            request = failed == null ? request : request.repeating(failed);
         }
         Settings settings = settings(request, nextSeed);
         if (program == null) {
@@ -424,7 +431,7 @@ public final class TestCommand
                 test.request
                         .with(SubjectOptions.subject(choice.against(other)))
                         .withPlanFile(Path.of(first.run()).resolve("plan.json"));
-        Results second = run(plan(again, test.settings.seed(), stop::isRequested), stop);
+        Results second = run(plan(again, test.settings.seed()), stop);
         status = ExitStatus.of(Comparison.worse(first, second).verdict());
         printer()
                 .compare(
@@ -497,7 +504,7 @@ public final class TestCommand
                                                         isOver),
                         root,
                         Duration.ofSeconds(3),
-                        SideBySide::machineLoad);
+                        SearchListener::machineLoad);
         if (ending.otherCount() > 0) {
             tell(
                     "the processor was idle, so "

@@ -8,6 +8,7 @@ import raft.harness.coverage.Coverage;
 import raft.harness.coverage.CoverageSummary;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.GoalCounts;
+import raft.harness.faults.Promise;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Outcome;
@@ -19,6 +20,7 @@ import raft.harness.report.ShortPath;
 import raft.harness.report.Summary;
 import raft.harness.search.CoverageAdvisor;
 import raft.harness.search.ScenarioFile;
+import raft.harness.search.SearchTotals;
 import raft.harness.subject.Subject;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.OutputForm;
@@ -31,6 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** What {@code ./raft test} prints: results on standard output, and all else on standard error. */
@@ -68,11 +71,15 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
      * @param searched the search that came before the run
      */
     void print(
-            OneTest test, Results results, int status, boolean isLastTest, SearchTally searched) {
+            OneTest test,
+            Results results,
+            int status,
+            boolean isLastTest,
+            @Nullable SearchTotals searched) {
         PrintWriter out = command.getOut();
         ProgramTest program = test.request.program();
         if (form == OutputForm.JSON) {
-            printJson(results, searched.with(results.messages()));
+            printJson(results, searched, CoverageTotals.of(results.messages()));
         } else {
             Explained explained = explained(results, command.getErr());
             int width = columns();
@@ -103,6 +110,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
             }
             if (status == ExitStatus.VALID
                     && program != null
+                    && searched == null
                     && test.settings.members().size() > 1
                     && !results.faults().isEmpty()) {
                 coverageLines(test, results).forEach(out::println);
@@ -115,10 +123,11 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
                 out.println(more);
             }
             Subject subject = test.request.subject();
-            if (subject.searchesInRealTime()
+            if (subject.offersSearch()
+                    && !subject.isVirtual()
                     && subject.choice().binArguments().isEmpty()
                     && isLastTest
-                    && searched.runCount() == 0
+                    && searched == null
                     && test.settings.members().size() > 1
                     && results.operations() > 0
                     && test.settings.plan() == null) {
@@ -126,7 +135,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
                         (status == ExitStatus.VIOLATION
                                         ? "To look for more: "
                                         : "One run proves little. Search more: ")
-                                + StormSearching.command(subject, test.settings));
+                                + searchCommand(subject, test.settings));
             }
         }
         out.flush();
@@ -167,17 +176,22 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         return !subject.choice().isOwnNode() && subject.choice().system() == null;
     }
 
-    void printJson(Results results, SearchTally searched) {
+    /**
+     * @param ofTest what the messages have shown after the search
+     */
+    void printJson(Results results, @Nullable SearchTotals searched, CoverageTotals ofTest) {
         ObjectNode json = JsonMapper.shared().valueToTree(results);
         Explained explained = explained(results, command.getErr());
         if (explained != null) {
             json.set("diagnosis", JsonMapper.shared().valueToTree(explained.diagnosis()));
         }
-        if (searched.runCount() > 0) {
-            json.put("searchedSeeds", searched.runCount());
+        if (searched != null && searched.coverage() != null) {
+            json.put("searchedSeeds", searched.seedCount());
+            json.putPOJO("searchedSituations", searched.coverage().goals().byLabel());
         }
-        if (searched.messages().orNull() != null) {
-            json.set(CoverageTotals.FIELD, JsonMapper.shared().valueToTree(searched.messages()));
+        CoverageTotals messages = searched == null ? ofTest : searched.messages().plus(ofTest);
+        if (messages.orNull() != null) {
+            json.set(CoverageTotals.FIELD, JsonMapper.shared().valueToTree(messages));
         }
         command.getOut().println(json);
         command.getOut().flush();
@@ -203,5 +217,19 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
             TextLines.wrapEach(List.of(line), columns()).forEach(to::println);
         }
         to.flush();
+    }
+
+    /** Returns the command that searches what a test has tested. */
+    private static String searchCommand(Subject subject, Settings settings) {
+        List<String> words = new ArrayList<>(subject.arguments());
+        int count = settings.members().size();
+        ShellWords.add(words, "--nodes", count == 5 ? null : count);
+        ShellWords.add(
+                words,
+                "--waive",
+                settings.asked().waived().isEmpty()
+                        ? null
+                        : Promise.labels(settings.asked().waived()));
+        return ShellWords.lab("search ") + ShellWords.line(words);
     }
 }

@@ -99,7 +99,7 @@ final class CommandLinesTest {
         CommandLine line = new CommandLine(command).setErr(new PrintWriter(Writer.nullWriter()));
         try {
             line.parseArgs(ShellWords.split(arguments).toArray(String[]::new));
-            OneTest test = command.plan(command.request(), SEED, () -> false);
+            OneTest test = command.plan(command.request(), SEED);
             ObjectNode json =
                     JsonMapper.shared()
                             .valueToTree(Parameters.ofTest(test.origin(), test.settings));

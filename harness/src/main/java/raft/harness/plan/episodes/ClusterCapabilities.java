@@ -39,9 +39,16 @@ public record ClusterCapabilities(
     /** Leaves out some kinds of faults, unless none would remain. */
     public ClusterCapabilities without(Predicate<FaultKind> unwanted) {
         Set<FaultKind> left = Sets.filter(faults, kind -> !unwanted.test(kind));
-        return left.isEmpty()
-                ? this
-                : new ClusterCapabilities(members, left, electionMillis, hearsRaft, knowsLeader);
+        return left.isEmpty() ? this : within(left);
+    }
+
+    public ClusterCapabilities within(Set<FaultKind> allowed) {
+        return new ClusterCapabilities(
+                members,
+                Sets.intersection(faults, allowed),
+                electionMillis,
+                hearsRaft,
+                knowsLeader);
     }
 
     boolean isPaced() {

@@ -16,7 +16,7 @@ final class SlowSuccession extends Episode {
 
     SlowSuccession() {
         super(
-                CoverageGoal.LONG_BACKLOG,
+                CoverageGoal.READ_AT_NEW_LEADER,
                 Requirements.LEADER.with(FaultKind.PACKETS_DELAY_LEADER).busy(CAS_CHAINS));
     }
 

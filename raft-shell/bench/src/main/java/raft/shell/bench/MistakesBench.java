@@ -9,23 +9,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import raft.harness.bin.ProgramRuns;
-import raft.harness.plan.Scenario;
-import raft.harness.program.Contact;
-import raft.harness.program.Program;
-import raft.harness.search.Campaign;
+import raft.harness.search.CampaignFolder;
 import raft.harness.search.ScenarioFile;
-import raft.harness.search.Showed;
-import raft.harness.shards.Shard;
-import raft.harness.sim.SimRun;
+import raft.harness.search.Search;
+import raft.harness.search.SearchListener;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.SearchResult;
+import raft.harness.subject.Subject;
 import raft.shell.command.Home;
+import raft.shell.subject.RunOptions;
+import raft.shell.subject.SubjectOptions;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +39,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.LongFunction;
 
 /** {@code ./raft dev bench mistakes}: how many mistakes the lab finds in a user's Raft. */
 @Command(
@@ -45,9 +46,9 @@ import java.util.function.LongFunction;
         header = "Score the lab on mistakes from public bug reports",
         mixinStandardHelpOptions = true,
         description =
-                "Put each mistake into examples/raft.py, and search as 'sim run --bin' does, with"
-                    + " one thread. A step keeps only one process busy, so the time is about the"
-                    + " processor time.",
+                "Put each mistake into examples/raft.py, and search as 'raft search --bin' does,"
+                    + " with one thread. A step keeps only one process busy, so the time is about"
+                    + " the processor time.",
         footer = {"Example: raft dev bench mistakes U P01"})
 final class MistakesBench implements Callable<Integer> {
     @Parameters(paramLabel = "ID", description = "only mistakes whose IDs begin like this")
@@ -165,30 +166,25 @@ final class MistakesBench implements Callable<Integer> {
 
     /** Returns the rule and the seed of the first failure, whose scenario it saves; or "". */
     private String search(Path file, Path saved) throws IOException, InterruptedException {
-        Program program = Program.find(file.toString(), List.of());
-        ProgramRuns runs =
-                new ProgramRuns(program, Contact.with(program, List.of("n1", "n2", "n3")));
-        LongFunction<Scenario> scenarios =
-                seed -> runs.scenario(seed, 0, ProgramRuns.SEARCH_MILLIS, Scenario.REGISTER);
-        TreeMap<Long, SimRun.Result> failures = new TreeMap<>();
-        var _ =
-                Campaign.run(
-                        runs.code(),
-                        firstSeed,
-                        Integer.MAX_VALUE,
-                        Shard.ALL,
-                        Duration.ofSeconds(seconds),
-                        1,
-                        () -> false,
-                        scenarios,
-                        (seed, result) -> failures.put(seed, result) != null,
-                        _ -> {});
-        var first = failures.firstEntry();
-        if (first == null) {
+        Subject subject = SubjectOptions.subject(new RunOptions().choice(file.toString(), null));
+        subject.prepare(List.of("n1", "n2", "n3"));
+        SearchOptions options = new SearchOptions(saved.resolveSibling(""));
+        options.firstSeed = firstSeed;
+        options.budget = Duration.ofSeconds(seconds);
+        options.jobs = 1;
+        options.failsFast = true;
+        options.shrinking = Duration.ZERO;
+        options.isSaved = false;
+        SearchResult result = Search.run(subject, options, new SearchListener() {});
+        if (result.failures().isEmpty()) {
             return "";
         }
-        ScenarioFile.write(saved, scenarios.apply(first.getKey()), Showed.NOTHING);
-        return first.getValue().judgment().rule().name() + ", seed " + first.getKey();
+        CampaignFolder.Failure first = result.failures().getFirst();
+        Files.copy(
+                result.folder().wholeScenario(first.seed()),
+                saved,
+                StandardCopyOption.REPLACE_EXISTING);
+        return first.rule() + ", seed " + first.seed();
     }
 
     private static String test(Path program, Path store, String... more)

@@ -9,15 +9,21 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.SimulatedFaults;
-import raft.harness.search.Campaign;
-import raft.harness.shards.Shard;
+import raft.harness.search.Search;
+import raft.harness.search.SearchListener;
+import raft.harness.search.SearchOptions;
+import raft.harness.search.SearchTotals;
 import raft.harness.sim.NodeCode;
 import raft.harness.sim.SimRun;
+import raft.harness.subject.Subject;
+import raft.shell.command.Home;
+import raft.shell.subject.RunOptions;
+import raft.shell.subject.SubjectOptions;
 
 import tools.jackson.databind.json.JsonMapper;
 
+import java.io.IOException;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -42,7 +48,7 @@ public final class SimBench implements Callable<Integer> {
     private CommandSpec spec;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         NodeCode code = NodeCode.right();
         int rounds = quick ? 5 : 15;
@@ -66,8 +72,8 @@ public final class SimBench implements Callable<Integer> {
             }
         }
         java.util.Arrays.sort(speeds);
-        Campaign.Totals one = campaign(code, 1, quick ? 300 : 2_000);
-        Campaign.Totals two = campaign(code, 2, quick ? 600 : 4_000);
+        SearchTotals one = search(1, quick ? 300 : 2_000);
+        SearchTotals two = search(2, quick ? 600 : 4_000);
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("benchmark", "sim");
         figures.put("simulatedSecondsPerSecondMedian", Math.round(speeds[rounds / 2]));
@@ -84,19 +90,15 @@ public final class SimBench implements Callable<Integer> {
         return 0;
     }
 
-    private static Campaign.Totals campaign(NodeCode code, int jobs, int count)
-            throws InterruptedException {
-        return Campaign.run(
-                code,
-                1,
-                count,
-                Shard.ALL,
-                Duration.ZERO,
-                jobs,
-                () -> false,
-                seed -> Scenario.ofSeed(seed, 60_000),
-                (seed, result) -> true,
-                line -> {});
+    private static SearchTotals search(int jobs, int count)
+            throws IOException, InterruptedException {
+        SearchOptions options = new SearchOptions(Home.histories());
+        options.jobs = jobs;
+        options.count = count;
+        options.isSaved = false;
+        Subject own =
+                SubjectOptions.subject(new RunOptions().choice(null, null).withCluster("sim"));
+        return Search.run(own, options, new SearchListener() {}).totals();
     }
 
     private static double simulatedSecondsPerSecond(NodeCode code, int runs) {

@@ -34,8 +34,8 @@ import java.util.function.ToDoubleFunction;
         header = "Measure the search on six published Rafts",
         mixinStandardHelpOptions = true,
         description =
-                "Install each store from packages, and run 'sim run' and 'test' on it for the same"
-                        + " time.",
+                "Install each store from packages, and run 'raft search' and 'test' on it for the"
+                    + " same time.",
         footer = {"Example: raft dev bench stores microraft --rounds 1"})
 final class StoresBench implements Callable<Integer> {
     private static final List<String> STORES =
@@ -134,8 +134,7 @@ final class StoresBench implements Callable<Integer> {
                             lab(
                                             project,
                                             store,
-                                            "sim",
-                                            "run",
+                                            "search",
                                             "--no-shrink",
                                             "--budget=" + TIME,
                                             "--seed=" + (1 + 1_000 * round))

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
         mixinStandardHelpOptions = true,
         description =
                 "Put each mistake into examples/sockets (S) or into a Raft with threads and TCP"
-                        + " (T), and search with 'sim run --run'. OKS and OKT are correct.",
+                        + " (T), and search with 'raft search --run'. OKS and OKT are correct.",
         footer = {"Example: raft dev bench storms S01 T --slow"})
 final class StormsBench implements Callable<Integer> {
     private static final String FOLDER = "raft-shell/bench/";
@@ -172,8 +172,7 @@ final class StormsBench implements Callable<Integer> {
                 lab(
                                 command,
                                 folder,
-                                "sim",
-                                "run",
+                                "search",
                                 "--no-shrink",
                                 "--fail-fast",
                                 "--budget=" + seconds + "s",

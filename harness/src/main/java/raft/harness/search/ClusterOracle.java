@@ -1,0 +1,158 @@
+package raft.harness.search;
+
+import com.google.common.collect.Lists;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.FaultPlan;
+import raft.harness.plan.Scenario;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Tries the candidates of a {@link Shrinker} on new clusters. A real run may pass by chance, so a
+ * cluster plays a short plan several times. The last third of the time counts how often the result
+ * fails.
+ */
+final class ClusterOracle implements Shrinker.Oracle {
+    private static final int COUNTED_RUNS = 5;
+
+    /** A run of the candidate with this index, and the finding if the run has shown it. */
+    private record Attempt(int index, @Nullable Finding shown) {}
+
+    private final RunPool pool;
+    private final int width;
+    private final SearchListener listener;
+    private final Finding original;
+    private final Deadline end;
+    private final Deadline reducingEnd;
+
+    /** The smallest part of the original plan that has shown the finding. */
+    private FaultPlan smallest;
+
+    private @Nullable Finding reproduced;
+    private int runCount;
+
+    /**
+     * @param width how many fast clusters the machine can run at a time
+     */
+    ClusterOracle(Finding finding, RunPool pool, int width, Duration time, SearchListener listener)
+            throws IOException {
+        this.original = finding;
+        this.pool = pool;
+        this.width = width;
+        this.listener = listener;
+        this.smallest = PlanParts.joined(finding.run().scenario().plan(), finding.episodes());
+        this.end = Deadline.after(time);
+        this.reducingEnd = Deadline.after(time.multipliedBy(2).dividedBy(3));
+    }
+
+    /** Returns the finding with its smallest plan, and with how often that plan fails. */
+    Finding smallest() throws IOException, InterruptedException {
+        var _ = new Shrinker(this).fewerFaults(original.run().scenario().with(smallest));
+        Finding once = counted(1);
+        int rounds = PlanParts.rounds(smallest);
+        Finding more =
+                2 * once.failedCount() > once.runCount() || rounds == 1 ? once : counted(rounds);
+        Finding best = more.failedCount() > once.failedCount() ? more : once;
+        if (best.failedCount() > 0) {
+            return best;
+        }
+        return reproduced == null
+                ? original.seenIn(0, runCount, 1)
+                : reproduced.seenIn(1, 1 + more.runCount(), rounds);
+    }
+
+    private Finding counted(int rounds) throws IOException, InterruptedException {
+        List<Attempt> all =
+                attempt(
+                        Collections.nCopies(COUNTED_RUNS, PlanParts.repeated(smallest, rounds)),
+                        end,
+                        false);
+        List<Finding> failed = all.stream().map(Attempt::shown).filter(Objects::nonNull).toList();
+        return (failed.isEmpty() ? original : failed.getFirst())
+                .seenIn(failed.size(), all.size(), rounds);
+    }
+
+    @Override
+    public int failing(List<Scenario> candidates) {
+        // A paced plan without faults would end at once.
+        List<FaultPlan> plans =
+                candidates.stream()
+                        .map(Scenario::plan)
+                        .takeWhile(plan -> !plan.faults().isEmpty())
+                        .map(plan -> PlanParts.only(plan, plan.faults()))
+                        .toList();
+        try {
+            for (Attempt one :
+                    attempt(
+                            Lists.transform(
+                                    plans,
+                                    plan -> PlanParts.repeated(plan, PlanParts.rounds(plan))),
+                            reducingEnd,
+                            true)) {
+                if (one.shown != null) {
+                    smallest = plans.get(one.index);
+                    reproduced = one.shown;
+                    return one.index;
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return -1;
+    }
+
+    /** Runs plans side by side. Returns the runs that came to their end in time. */
+    private List<Attempt> attempt(List<FaultPlan> plans, Deadline deadline, boolean oneIsEnough)
+            throws IOException, InterruptedException {
+        List<Attempt> ended = new ArrayList<>();
+        int startedCount = 0;
+        while (ended.size() < plans.size()
+                && hasTime(deadline)
+                && !(oneIsEnough && ended.stream().anyMatch(one -> one.shown != null))) {
+            if (startedCount < plans.size() && startedCount - ended.size() < width) {
+                int index = startedCount++;
+                var _ =
+                        pool.replay(
+                                original.run().scenario().with(plans.get(index)),
+                                original,
+                                false,
+                                run -> {
+                                    Finding shown = Finding.of(run);
+                                    ended.add(
+                                            new Attempt(
+                                                    index, original.isSame(shown) ? shown : null));
+                                });
+            }
+            listener.progress(
+                    "shrinking: %d faults after %d runs, at most %d s left"
+                            .formatted(
+                                    smallest.faults().size(),
+                                    runCount + ended.size(),
+                                    Math.round(end.secondsLeft())));
+            pool.poll();
+        }
+        List<Attempt> inTime = List.copyOf(ended);
+        runCount += inTime.size();
+        pool.abortAll();
+        return inTime;
+    }
+
+    @Override
+    public boolean hasTime() {
+        return hasTime(reducingEnd);
+    }
+
+    private boolean hasTime(Deadline deadline) {
+        return !deadline.hasPassed() && !listener.isStopped();
+    }
+}

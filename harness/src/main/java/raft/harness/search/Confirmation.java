@@ -1,0 +1,116 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.PlannedFault;
+import raft.harness.plan.Scenario;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Tries at true speed, on new clusters, what has happened with fast clocks. Such clusters need much
+ * time and little of the processor, so they run beside the search, and beside each other if they
+ * start cheaply.
+ */
+final class Confirmation {
+    /** How long the faults of a run may go on. */
+    private static final int ELECTIONS = 10;
+
+    private static final Duration TIME_MIN = Duration.ofSeconds(15);
+
+    final Finding suspicion;
+    final Deadline deadline;
+    private final RunPool pool;
+    private final Deque<Scenario> waiting;
+    private final List<RunPool.Job> jobs = new ArrayList<>();
+    private @Nullable Finding confirmed;
+    private boolean wasTried;
+
+    /**
+     * @param patience how long the whole plan may go on, for a bug that needs a long past; zero to
+     *     try only its last episodes
+     */
+    Confirmation(Finding suspicion, RunPool pool, Duration patience) throws IOException {
+        this.suspicion = suspicion;
+        this.pool = pool;
+        long electionMillis = suspicion.run().scenario().plan().electionMillis();
+        Duration time =
+                Collections.max(List.of(TIME_MIN, Duration.ofMillis(ELECTIONS * electionMillis)));
+        this.waiting = new ArrayDeque<>(candidates(time, patience));
+        // The second span is for the start and for the final reads.
+        this.deadline =
+                Deadline.after(
+                        Collections.max(List.of(time, patience))
+                                .plus(time)
+                                .plusMillis(FaultPlan.stallMillis(electionMillis)));
+    }
+
+    private List<Scenario> candidates(Duration time, Duration patience) throws IOException {
+        Scenario whole = suspicion.run().scenario();
+        List<List<PlannedFault>> episodes = suspicion.episodes();
+        if (episodes.isEmpty()) {
+            return List.of(whole.lasting(time.toNanos()));
+        }
+        boolean isStall = suspicion.kind() == Finding.Kind.STALL;
+        // Nodes that only answer late have not stalled.
+        Scenario base =
+                isStall
+                        ? whole.with(
+                                Calibration.patient(whole.load(), whole.plan().electionMillis()))
+                        : whole;
+        List<Scenario> all = new ArrayList<>();
+        for (int count : List.of(1, 2, 4)) {
+            boolean isWhole = count == 4 && patience.compareTo(time) > 0;
+            FaultPlan last =
+                    PlanParts.joined(
+                            whole.plan(), isWhole ? episodes : PlanParts.last(episodes, count));
+            FaultPlan plan = PlanParts.early(PlanParts.repeated(last, PlanParts.rounds(last)));
+            all.add(base.with(plan).lasting((isWhole ? patience : time).toNanos()));
+            // With fast clocks all work seems slow, and a slow network comes close to that. But a
+            // stall counts only without such a fault.
+            if (!isStall && count < 4) {
+                all.add(all.getLast().with(PlanParts.delayed(plan)));
+            }
+        }
+        return all;
+    }
+
+    /** Starts the next run if there is room. Returns whether no more runs will matter. */
+    boolean advance() {
+        jobs.removeIf(job -> !pool.isRunning(job));
+        if (confirmed != null || deadline.hasPassed() || (jobs.isEmpty() && waiting.isEmpty())) {
+            jobs.forEach(job -> job.handle.abort());
+            return true;
+        }
+        if (!waiting.isEmpty()
+                && ((pool.startsCheaply() && pool.hasBooted())
+                        || (jobs.isEmpty() && !pool.isAnyStarting()))) {
+            jobs.add(pool.replay(waiting.removeFirst(), suspicion, true, this::ended));
+        }
+        return false;
+    }
+
+    private void ended(RunResult run) {
+        Finding shown = run.wasAborted() ? null : Finding.of(run);
+        wasTried |= run.isComplete();
+        if (confirmed == null && suspicion.isSame(shown)) {
+            confirmed = shown;
+        }
+    }
+
+    /** Returns the finding as a run at true speed has shown it, or null. */
+    @Nullable Finding confirmed() {
+        return confirmed;
+    }
+
+    ClusterResults.Unconfirmed unconfirmed() {
+        return new ClusterResults.Unconfirmed(suspicion, wasTried && jobs.isEmpty());
+    }
+}

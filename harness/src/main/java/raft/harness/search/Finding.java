@@ -1,0 +1,170 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.history.HistoryEvent;
+import raft.harness.faults.PlannedFault;
+import raft.harness.files.ShellWords;
+import raft.harness.judge.Outcome;
+import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
+import raft.harness.report.Results;
+import raft.harness.report.ShortPath;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+
+/**
+ * The first thing that went wrong in a run.
+ *
+ * @param rule the name of the broken rule
+ * @param run the run that shows it
+ * @param failedCount how many of {@code runCount} runs of the same plan have shown it on a new
+ *     cluster. If none has, the runs played only the last faults
+ * @param rounds how often that plan repeats the same faults
+ */
+public record Finding(
+        Kind kind,
+        String rule,
+        String words,
+        RunResult run,
+        int failedCount,
+        int runCount,
+        int rounds) {
+    /** The most serious kind comes first. */
+    public enum Kind {
+        LOST_WRITE("a lost or wrong write", true),
+        BROKEN_RULE("a broken rule of Raft", true),
+        CRASH("a crash", false),
+        STALL("a stall", false),
+        WRONG_ANSWER("a wrong answer", false),
+        STALE_READ("a stale read", false);
+
+        private final String words;
+
+        /** Leases and timeouts assume that computing takes little time. Safety does not. */
+        final boolean countsAtAnySpeed;
+
+        Kind(String words, boolean countsAtAnySpeed) {
+            this.words = words;
+            this.countsAtAnySpeed = countsAtAnySpeed;
+        }
+
+        public String words() {
+            return words;
+        }
+    }
+
+    private Finding(Kind kind, String rule, String words, RunResult run) {
+        this(kind, rule, words, run, 0, 0, 1);
+    }
+
+    private static final List<Rule> OF_PROCESSES =
+            List.of(Rules.CRASH, Rules.PROGRAM, Rules.LOG_LINE);
+
+    /** Returns null if the run has no violation. A broken rule is the cause of what follows it. */
+    static @Nullable Finding of(RunResult run) {
+        if (run.outcome() != Outcome.VIOLATION) {
+            return null;
+        }
+        Results results = run.results();
+        Finding worst = null;
+        for (Results.BrokenRule broken : results.brokenRules()) {
+            Kind kind = kindOf(Rules.named(broken.rule()));
+            if (worst == null || kind.compareTo(worst.kind) < 0) {
+                worst = new Finding(kind, broken.rule(), broken.words(), run);
+            } else if (kind == Kind.CRASH && worst.kind == Kind.CRASH) {
+                // The end of a process and its last exception are told apart.
+                worst = new Finding(kind, worst.rule, worst.words + "\n" + broken.words(), run);
+            }
+        }
+        if (results.explanation() == null || (worst != null && worst.kind.countsAtAnySpeed)) {
+            return worst;
+        }
+        Kind kind =
+                results.onlyStaleReads() == null
+                        ? Kind.WRONG_ANSWER
+                        : results.onlyStaleReads() ? Kind.STALE_READ : Kind.LOST_WRITE;
+        return worst != null && worst.kind.compareTo(kind) < 0
+                ? worst
+                : new Finding(kind, Rules.LINEARIZABILITY.name(), results.explanation(), run);
+    }
+
+    private static Kind kindOf(Rule rule) {
+        if (rule.equals(Rules.DURABLE_WRITES)) {
+            return Kind.LOST_WRITE;
+        }
+        return OF_PROCESSES.contains(rule)
+                ? Kind.CRASH
+                : rule.isLiveness() ? Kind.STALL : Kind.BROKEN_RULE;
+    }
+
+    boolean isSame(@Nullable Finding other) {
+        return other != null && kind == other.kind && rule.equals(other.rule);
+    }
+
+    Finding seenIn(int failed, int all, int roundCount) {
+        return new Finding(kind, rule, words, run, failed, all, roundCount);
+    }
+
+    /** Returns whether it counts without a second try at true speed. */
+    boolean isCertain() {
+        return kind.countsAtAnySpeed || run.topSpeed() == 1;
+    }
+
+    /** Returns the episodes of its run up to the one in which it showed. */
+    List<List<PlannedFault>> episodes() throws IOException {
+        LongSummaryStatistics times = millis();
+        List<List<PlannedFault>> all = PlanParts.episodes(run.scenario().plan());
+        if (times.getCount() == 0 || all.isEmpty()) {
+            return all;
+        }
+        // A write is lost soon after its answer, although only a much later read may show that.
+        int count = begunBy(times.getMax(), all);
+        if (kind == Kind.LOST_WRITE) {
+            count = Math.min(count, begunBy(times.getMin(), all) + 2);
+        }
+        return all.subList(0, Math.max(1, count));
+    }
+
+    private int begunBy(long millis, List<List<PlannedFault>> episodes) {
+        long lastId =
+                run.results().faults().stream()
+                        .filter(fault -> fault.askedMillis() <= millis)
+                        .mapToLong(Results.FaultResult::id)
+                        .max()
+                        .orElse(0);
+        return (int) episodes.stream().filter(one -> one.getFirst().id() <= lastId).count();
+    }
+
+    /** Returns the command that repeats the run at true speed. */
+    public String repeat() {
+        return run.results().repeat() + " --test-count 5";
+    }
+
+    public String explain() {
+        return ShellWords.lab("why ") + ShortPath.argument(run.folder());
+    }
+
+    /** Returns the times of the run at which it showed; they are empty if they are unknown. */
+    private LongSummaryStatistics millis() throws IOException {
+        Results results = run.results();
+        LongSummaryStatistics times = new LongSummaryStatistics();
+        List<Long> involved = results.counterexampleEvents();
+        if (kind == Kind.STALL) {
+            times.accept((long) (results.seconds() * 1_000));
+        } else if (involved != null && rule.equals(Rules.LINEARIZABILITY.name())) {
+            run.events().stream()
+                    .filter(event -> involved.contains(event.index()))
+                    .mapToLong(HistoryEvent::timeNanos)
+                    .forEach(nanos -> times.accept(nanos / 1_000_000));
+        } else {
+            results.brokenRules().stream()
+                    .filter(broken -> broken.rule().equals(rule) && broken.millis() >= 0)
+                    .limit(1)
+                    .forEach(broken -> times.accept(broken.millis()));
+        }
+        return times;
+    }
+}

@@ -1,0 +1,151 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.Budget;
+import raft.harness.files.FileTools;
+import raft.harness.files.ShellWords;
+import raft.harness.plan.Asked;
+import raft.harness.plan.Load;
+import raft.harness.plan.Policy;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.Settings;
+import raft.harness.program.ProgramFiles;
+import raft.harness.report.Results;
+import raft.harness.run.TestRun;
+import raft.harness.subject.Programs;
+import raft.harness.subject.Subject;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Runs scenarios on real processes. Its first run is like a single test: it tests the client, and
+ * fits the load to the nodes. What the runs learn is in the {@link ProgramProfile}.
+ */
+public final class RealRunner implements Runner {
+    private static final Duration CHECK_TIME = Duration.ofSeconds(10);
+
+    private final Subject subject;
+    private final Path root;
+    private final String labVersion;
+    private final Consumer<String> notices;
+    private final ProgramProfile profile;
+
+    /**
+     * @param root the folder of all runs
+     * @param notices receives sentences for the user, on any thread
+     */
+    public RealRunner(Subject subject, Path root, String labVersion, Consumer<String> notices) {
+        this.subject = subject;
+        this.root = root;
+        this.labVersion = labVersion;
+        this.notices = notices;
+        this.profile = new ProgramProfile(notices);
+    }
+
+    @Override
+    public double startSeconds() {
+        return profile.startSeconds();
+    }
+
+    @Override
+    public double bootSeconds() {
+        return profile.bootSeconds();
+    }
+
+    @Override
+    public @Nullable RunResult run(
+            Scenario first, EpisodeSource more, Conditions conditions, RunHandle handle)
+            throws IOException, InterruptedException {
+        Calibration known = profile.calibration();
+        Policy policy =
+                known == null
+                        ? subject.policy()
+                        : subject.policy().with(Policy.Trait.TESTS_CLIENT, false);
+        List<String> members = Scenario.members(first.options());
+        Settings settings =
+                Settings.of(
+                        asked(first, conditions, known == null),
+                        policy,
+                        members,
+                        first.options().seed());
+        SubjectRun run =
+                new SubjectRun(subject, settings, first.options(), origin(members), labVersion);
+        List<Path> folders = new ArrayList<>();
+        WarmCluster warm = new WarmCluster(profile, first, more, conditions, handle);
+        SubjectRun.Starter starter =
+                setup -> {
+                    folders.add(setup.folder());
+                    return warm.start(subject, setup);
+                };
+        try (warm) {
+            Results results = run.run(policy, starter, control(warm, handle));
+            if (warm.hasBegun() || !handle.isFinishing()) {
+                return new RunResult(
+                        run.played(results),
+                        conditions.waived(),
+                        results,
+                        warm.clock.topSpeed(),
+                        handle.isAborted(),
+                        warm.cost());
+            }
+        } catch (IOException | InterruptedException e) {
+            if (warm.hasBegun() || !handle.isFinishing()) {
+                throw e;
+            }
+        }
+        for (Path folder : folders) {
+            FileTools.deleteTree(folder);
+        }
+        return null;
+    }
+
+    private static Asked asked(Scenario scenario, Conditions conditions, boolean fitsLoad) {
+        Load load = scenario.load();
+        return new Asked(
+                new Asked.Clients(
+                        load.workload(),
+                        fitsLoad ? null : load.rate(),
+                        load.clients(),
+                        fitsLoad ? null : load.timeout(),
+                        Duration.ZERO,
+                        null),
+                new Asked.Faults(null, null, null, scenario.plan(), null, false, null),
+                Duration.ofNanos(scenario.runNanos()),
+                null,
+                conditions.waived());
+    }
+
+    private SubjectRun.@Nullable ProgramOrigin origin(List<String> members) {
+        if (!(subject instanceof Programs bin)) {
+            return null;
+        }
+        List<String> words = new ArrayList<>(bin.originWords());
+        ShellWords.add(words, "--nodes", members.size());
+        return new SubjectRun.ProgramOrigin(words, ProgramFiles.of(bin.program()), false);
+    }
+
+    private TestRun.Control control(WarmCluster warm, RunHandle handle) {
+        // The lines of the first start may show a mistake in the options.
+        Consumer<String> progress =
+                line -> {
+                    if (profile.startSeconds() == 0 && !handle.isFinishing()) {
+                        notices.accept(line);
+                    }
+                };
+        return new TestRun.Control(
+                root,
+                new Budget(CHECK_TIME, Runtime.getRuntime().maxMemory() / 2),
+                progress,
+                warm::recorded,
+                handle::isAborted,
+                List.of(),
+                subject.choice().nodes().newSecrets(),
+                warm);
+    }
+}

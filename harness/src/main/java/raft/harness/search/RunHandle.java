@@ -1,0 +1,53 @@
+package raft.harness.search;
+
+import raft.harness.run.Interruptible;
+
+/** Lets the search watch and end a run on another thread. */
+public final class RunHandle {
+    final Interruptible starting = new Interruptible();
+    private volatile boolean isFinishing;
+    private volatile boolean isAborted;
+    private volatile int speed;
+    private volatile long leaderChanges;
+
+    /** Asks for the final reads. A cluster that is still starting ends at once. */
+    void finish() {
+        isFinishing = true;
+        starting.interrupt();
+    }
+
+    /** Ends the run now. What it has recorded is still judged. */
+    void abort() {
+        isAborted = true;
+        finish();
+    }
+
+    boolean isFinishing() {
+        return isFinishing;
+    }
+
+    boolean isAborted() {
+        return isAborted;
+    }
+
+    /** Returns whether the cluster is not ready for episodes yet. */
+    boolean isStarting() {
+        return speed == 0;
+    }
+
+    int speed() {
+        return speed;
+    }
+
+    void setSpeed(int now) {
+        speed = now;
+    }
+
+    long leaderChanges() {
+        return leaderChanges;
+    }
+
+    void setLeaderChanges(long count) {
+        leaderChanges = count;
+    }
+}

@@ -1,0 +1,71 @@
+package raft.harness.search;
+
+import raft.checker.history.HistoryEvent;
+import raft.checker.history.HistoryReader;
+import raft.harness.faults.Promise;
+import raft.harness.judge.Outcome;
+import raft.harness.plan.Scenario;
+import raft.harness.report.Results;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What a run of a search has shown.
+ *
+ * @param scenario all that it has played
+ * @param topSpeed the highest speed of its clocks
+ */
+public record RunResult(
+        Scenario scenario,
+        Set<Promise> waived,
+        Results results,
+        int topSpeed,
+        boolean wasAborted,
+        Cost cost) {
+    /**
+     * The true time for which clusters have existed, and two parts of it.
+     *
+     * @param startSeconds until they took requests
+     * @param restartSeconds while a node was started again
+     */
+    public record Cost(double seconds, double startSeconds, double restartSeconds) {
+        static final Cost NONE = new Cost(0, 0, 0);
+
+        Cost plus(Cost other) {
+            return new Cost(
+                    seconds + other.seconds,
+                    startSeconds + other.startSeconds,
+                    restartSeconds + other.restartSeconds);
+        }
+    }
+
+    public Path folder() {
+        return Path.of(results.run());
+    }
+
+    List<HistoryEvent> events() throws IOException {
+        Path file = folder().resolve("history.jsonl");
+        return results.operations() == 0 ? List.of() : HistoryReader.read(file).events();
+    }
+
+    Outcome outcome() {
+        return Outcome.of(results.verdict());
+    }
+
+    /** Returns whether the checker has decided the history. */
+    boolean isChecked() {
+        return Set.of("valid", "violation").contains(results.linearizability());
+    }
+
+    /** Returns whether the cluster served all requests after the last heal. */
+    boolean isComplete() {
+        return outcome() != Outcome.ERROR
+                && outcome() != Outcome.UNKNOWN
+                && results.gates().stream()
+                        .filter(gate -> gate.name().startsWith("final-"))
+                        .allMatch(Results.GateResult::passed);
+    }
+}

@@ -1,0 +1,59 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.Promise;
+import raft.harness.plan.Scenario;
+
+import java.io.IOException;
+import java.util.Set;
+
+/** Runs scenarios for a search. Each run has a new cluster and a new folder. Thread-safe. */
+public interface Runner {
+    /** Supplies the episodes that follow a scenario on the same cluster. */
+    @FunctionalInterface
+    interface EpisodeSource {
+        EpisodeSource NONE = _ -> null;
+
+        /** Returns null to end the run. */
+        @Nullable Scenario next(ClusterProgress progress);
+    }
+
+    /**
+     * @param hasDiskFaults whether later episodes may cut the power, which makes the start slower
+     * @param endsAtWrongAnswer whether no more episodes follow once the history is wrong
+     */
+    record Conditions(
+            Set<Promise> waived,
+            boolean atTrueSpeed,
+            boolean hasDiskFaults,
+            boolean endsAtWrongAnswer) {
+        /** A stale read must not end a run before it can show a worse finding. */
+        static Conditions ofReplay(Finding finding, boolean atTrueSpeed) {
+            return new Conditions(
+                    finding.run().waived(),
+                    atTrueSpeed,
+                    false,
+                    finding.kind() == Finding.Kind.STALE_READ);
+        }
+    }
+
+    /**
+     * @return null if the run was aborted before its first request
+     * @throws IOException with one sentence for the user
+     */
+    @Nullable RunResult run(
+            Scenario first, EpisodeSource more, Conditions conditions, RunHandle handle)
+            throws IOException, InterruptedException;
+
+    /** Returns the true time that a cluster needs to start; 0 until one has started. */
+    double startSeconds();
+
+    /**
+     * Returns the part of that time in which the nodes work, and do not wait for their first
+     * election.
+     */
+    default double bootSeconds() {
+        return startSeconds();
+    }
+}

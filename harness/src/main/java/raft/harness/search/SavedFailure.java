@@ -1,0 +1,140 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Promise;
+import raft.harness.files.UserJson;
+import raft.harness.judge.Overheard;
+import raft.harness.judge.SavedFinding;
+import raft.harness.plan.Load;
+import raft.harness.plan.PlanFile;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
+import raft.harness.report.ShortPath;
+import raft.harness.subject.Subject;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A failure of an earlier search of the same nodes. Only its faults and requests are used, and
+ * never a program or a name from its files.
+ *
+ * @param scenarios the smallest first. In real time, there is one, and only its plan and size count
+ */
+record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
+    private static final int COUNT_MAX = 10;
+    private static final int NODES_MAX = 9;
+
+    /** What became of it. */
+    enum Retry {
+        CAME_BACK("came back"),
+        SUSPECTED("came back, but with fast clocks"),
+        OTHER_FAILURE("now fails in another way"),
+        PASSED("did not come back"),
+        UNCHECKED("could not be checked"),
+        NO_TIME("got no time; raise --budget");
+
+        private final String words;
+
+        Retry(String words) {
+            this.words = words;
+        }
+    }
+
+    String words(Retry retry) {
+        return "Saved failure %d, %s: %s".formatted(failure.seed(), failure.rule(), retry.words);
+    }
+
+    /** Returns what a valid run of it means. */
+    Retry passed(Overheard.@Nullable Reading messages, Set<Promise> waived) {
+
+        return new SavedFinding(failure.rule(), failure.staleRead()).failedGate(messages, waived)
+                        == null
+                ? Retry.PASSED
+                : Retry.UNCHECKED;
+    }
+
+    /** Returns the newest failures that the options allow, each once. */
+    static List<SavedFailure> all(
+            Subject subject,
+            SearchOptions options,
+            CampaignFolder.Parameters wanted,
+            SearchListener listener)
+            throws IOException {
+        Map<String, SavedFailure> all = new LinkedHashMap<>();
+        for (CampaignFolder search : CampaignFolder.newestFirst(options.root)) {
+            Path record = search.path().resolve("campaign.json");
+            try {
+                if (!Files.isRegularFile(record)
+                        || !listener.trusts(record)
+                        || !search.parameters().testsTheSameAs(wanted)) {
+                    continue;
+                }
+                for (CampaignFolder.Failure failure : search.failures()) {
+                    if (all.size() == COUNT_MAX) {
+                        return List.copyOf(all.values());
+                    }
+                    List<Scenario> scenarios = read(search, failure.seed(), subject.isVirtual());
+                    scenarios.removeIf(one -> !fits(one, options, wanted, subject));
+                    if (!scenarios.isEmpty()) {
+                        all.putIfAbsent(
+                                failure.seed() + failure.rule(),
+                                new SavedFailure(failure, scenarios));
+                    }
+                }
+            } catch (IOException | RuntimeException e) {
+                listener.tell(
+                        "the saved failures in "
+                                + ShortPath.of(search.path())
+                                + " cannot be read, so they are left out");
+            }
+        }
+        return List.copyOf(all.values());
+    }
+
+    private static List<Scenario> read(CampaignFolder search, long seed, boolean isVirtual)
+            throws IOException {
+        List<Scenario> all = new ArrayList<>();
+        for (Path file :
+                isVirtual
+                        ? List.of(search.scenario(seed), search.wholeScenario(seed))
+                        : List.of(search.plan(seed))) {
+            if (Files.isRegularFile(file)) {
+                all.add(isVirtual ? ScenarioFile.read(file) : ofPlan(file, seed));
+            }
+        }
+        return all;
+    }
+
+    private static Scenario ofPlan(Path file, long seed) throws IOException {
+        int size = UserJson.read(file, "a fault plan").tree().at("/faults/0/order").size();
+        List<String> members = Scenario.members(SimOptions.defaults(seed, size));
+        return Scenario.ofRealNodes(seed, members, PlanFile.read(file, members), Load.USUAL);
+    }
+
+    /** A file must not make the search do what it would not do by itself. */
+    private static boolean fits(
+            Scenario saved,
+            SearchOptions options,
+            CampaignFolder.Parameters wanted,
+            Subject subject) {
+        int size = saved.options().nodeCount();
+        Set<FaultKind> allowed =
+                options.allowed(
+                        subject.isVirtual() ? Set.of(FaultKind.values()) : Search.faults(subject));
+        return (options.nodes == 0 ? size >= 1 && size <= NODES_MAX : size == options.nodes)
+                && saved.options().names().isEmpty()
+                && saved.plan().isPaced() != subject.isVirtual()
+                && saved.runNanos() / 1e9
+                        <= Math.max(VirtualLoop.FULL_SECONDS, wanted.workSeconds())
+                && saved.plan().faults().stream().allMatch(fault -> allowed.contains(fault.kind()));
+    }
+}

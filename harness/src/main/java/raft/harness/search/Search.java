@@ -1,0 +1,174 @@
+package raft.harness.search;
+
+import com.google.common.collect.Sets;
+
+import raft.harness.bin.ProgramRuns;
+import raft.harness.coverage.Coverage;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Promise;
+import raft.harness.plan.Asked;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimulatedFaults;
+import raft.harness.plan.episodes.Episodes;
+import raft.harness.program.ProcessGuard;
+import raft.harness.subject.Choice;
+import raft.harness.subject.Programs;
+import raft.harness.subject.Subject;
+import raft.harness.workload.Workloads;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Searches a subject for bugs (docs/search.md), in four phases:
+ *
+ * <ol>
+ *   <li>Retry the failures of earlier searches, in a part of the budget.
+ *   <li>Generate storms of episodes, and run them.
+ *   <li>Save what they have covered, with what the missing goals need.
+ *   <li>Shrink the findings.
+ * </ol>
+ *
+ * <p>{@link VirtualLoop} runs one seed after another in memory. {@link RealLoop} feeds warm
+ * clusters. It shrinks a finding at once, because the smallest plan decides how the search goes on.
+ */
+public final class Search {
+    private static final int USUAL_COUNT = 1_000;
+    private static final Duration USUAL_BUDGET = Duration.ofMinutes(2);
+    private static final Duration NO_LIMIT = Duration.ofDays(365);
+
+    /** Saved failures get a quarter of the budget. */
+    private static final int BUDGET_PER_RETRIES = 4;
+
+    private Search() {}
+
+    /** Returns why these options allow no search of a prepared subject, or "". */
+    public static String whyNot(Subject subject, SearchOptions options) {
+        if (options.nodes < 0 || options.nodes > 9) {
+            return "--nodes must be between 1 and 9, got " + options.nodes;
+        }
+        try {
+            if (options.faults != null && options.allowed(faults(subject)).isEmpty()) {
+                return "the search can use none of the faults '%s' on these nodes; choose others with --faults, or use 'raft test'"
+                        .formatted(options.faults);
+            }
+        } catch (IllegalArgumentException unknownName) {
+            return String.valueOf(unknownName.getMessage());
+        }
+        String workload = Objects.requireNonNullElse(options.workload, Scenario.REGISTER);
+        String refusal = options.workload == null ? "" : subject.whyNot(workload);
+        return refusal.isEmpty()
+                ? Asked.whyNotWaived(options.waived, Workloads.parse(workload).make(1, 1, 1))
+                : refusal;
+    }
+
+    /** Returns the kinds of faults that a search may use on a subject. */
+    static Set<FaultKind> faults(Subject subject) {
+        if (subject.isVirtual()) {
+            return subject instanceof Programs bin
+                    ? bin.runs().faults()
+                    : SimulatedFaults.inStorms();
+        }
+        return Sets.filter(
+                Episodes.faultsInRealTime(),
+                kind -> !kind.restarts() || !subject.lacks().contains(FaultKind.Family.KILL));
+    }
+
+    /**
+     * @param subject prepared, and either simulated or one that {@link Subject#offersSearch}
+     * @throws IOException with one sentence for the user, also if the nodes do not start
+     */
+    public static SearchResult run(Subject subject, SearchOptions options, SearchListener listener)
+            throws IOException, InterruptedException {
+        CampaignFolder.Parameters parameters = parameters(subject, options);
+        List<SavedFailure> saved =
+                options.retries
+                        ? SavedFailure.all(subject, options, parameters, listener)
+                        : List.of();
+        CampaignFolder folder =
+                CampaignFolder.create(
+                        options.isSaved ? options.root : ProcessGuard.LAB.temporaryFolder(),
+                        options.firstSeed,
+                        Instant.now());
+        try (SearchLoop loop =
+                subject.isVirtual()
+                        ? new VirtualLoop(subject, options, parameters, folder, listener)
+                        : RealLoop.of(subject, options, folder, listener)) {
+            Duration time = options.budget.isZero() ? USUAL_BUDGET : options.budget;
+            Deadline budget =
+                    Deadline.after(
+                            options.budget.isZero() && parameters.count() < Integer.MAX_VALUE
+                                    ? NO_LIMIT
+                                    : time);
+            retry(saved, loop, Deadline.after(time.dividedBy(BUDGET_PER_RETRIES)), listener);
+
+            SearchTotals totals = loop.generate(budget);
+
+            ClusterResults clusters = loop.clusters();
+            Coverage coverage = totals.coverage();
+            if (coverage != null) {
+                Set<Promise> waived = clusters == null ? options.waived : clusters.waived();
+                coverage.advise(
+                        new CoverageAdvisor(subject, options.nodes, waived, coverage.goals())
+                                ::needs);
+            }
+            folder.ended(
+                    parameters,
+                    totals,
+                    clusters == null ? Map.of() : clusters.statistics().figures());
+            List<CampaignFolder.Failure> failures =
+                    folder.failures().stream()
+                            .sorted(Comparator.comparingLong(CampaignFolder.Failure::seed))
+                            .toList();
+            SearchResult result =
+                    new SearchResult(folder, parameters, totals, failures, List.of(), clusters);
+
+            loop.shrink(result);
+            return result;
+        } finally {
+            // This removes only the empty folder of a search that could not begin.
+            var _ = folder.path().toFile().delete();
+        }
+    }
+
+    private static void retry(
+            List<SavedFailure> saved, SearchLoop loop, Deadline end, SearchListener listener)
+            throws IOException, InterruptedException {
+        int left = saved.size();
+        for (SavedFailure one : saved) {
+            Deadline share =
+                    Deadline.after(Duration.ofMillis((long) (1e3 * end.secondsLeft() / left--)));
+            boolean hasTime = !end.hasPassed() && !listener.isStopped();
+            listener.print(
+                    one.words(hasTime ? loop.retry(one, share, end) : SavedFailure.Retry.NO_TIME));
+        }
+    }
+
+    private static CampaignFolder.Parameters parameters(Subject subject, SearchOptions options) {
+        Choice choice = subject.choice();
+        int usualCount =
+                subject.isVirtual() && !options.hasLimit() ? USUAL_COUNT : Integer.MAX_VALUE;
+        int usualSeconds =
+                choice.isOwnNode() ? VirtualLoop.FULL_SECONDS : ProgramRuns.SEARCH_MILLIS / 1_000;
+        int seconds =
+                options.time == null ? usualSeconds : Math.toIntExact(options.time.toSeconds());
+        return new CampaignFolder.Parameters(
+                options.firstSeed,
+                options.count > 0 ? options.count : usualCount,
+                subject.isVirtual() ? seconds : 0,
+                choice.bug(),
+                options.workload,
+                choice.bin(),
+                choice.run() == null ? null : Integer.toHexString(choice.run().hashCode()),
+                options.faults,
+                options.shard,
+                options.labCommit,
+                Runtime.version().toString());
+    }
+}

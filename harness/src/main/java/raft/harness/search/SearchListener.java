@@ -1,0 +1,46 @@
+package raft.harness.search;
+
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+
+/** The surroundings of a search. Any thread may call it. */
+public interface SearchListener {
+    /** Takes a sentence about what the search does. */
+    default void tell(String line) {}
+
+    /** Takes a line of its results. */
+    default void print(String line) {}
+
+    /** Offers a line about the progress, perhaps many times in a second. */
+    default void progress(String line) {}
+
+    /** Takes a failure in virtual time as soon as it happens. */
+    default void failed(CampaignFolder.Failure failure) {}
+
+    /** Takes a finding in real time as soon as it is shrunk. */
+    default void found(Finding finding) {}
+
+    /** Returns whether a saved file is the user's own. */
+    default boolean trusts(Path file) {
+        return false;
+    }
+
+    default boolean isStopped() {
+        return false;
+    }
+
+    /** Returns the share of the processors that was busy since the last call. */
+    default double load() {
+        return machineLoad();
+    }
+
+    /** Returns 1 if the system does not say. */
+    static double machineLoad() {
+        double load =
+                ManagementFactory.getOperatingSystemMXBean()
+                                instanceof com.sun.management.OperatingSystemMXBean system
+                        ? system.getCpuLoad()
+                        : -1;
+        return load >= 0 ? load : 1;
+    }
+}

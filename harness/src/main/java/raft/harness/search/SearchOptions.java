@@ -1,0 +1,92 @@
+package raft.harness.search;
+
+import com.google.common.collect.Sets;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.faults.FaultChoice;
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.Promise;
+import raft.harness.shards.Shard;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * What the user asks of a search. Set the fields before it begins; 0 and null leave the choice to
+ * the search.
+ */
+public final class SearchOptions {
+    /** The folder of all runs. */
+    public final Path root;
+
+    public int nodes;
+    public @Nullable String workload;
+
+    /** How long the clients of a storm send requests, in the nodes' time. */
+    public @Nullable Duration time;
+
+    /** Limits the faults; written as in {@code --faults}. */
+    public @Nullable String faults;
+
+    public Set<Promise> waived = Set.of();
+    public long firstSeed = 1;
+
+    /** The number of storms of all shards together. */
+    public int count;
+
+    public Shard shard = Shard.ALL;
+    public Duration budget = Duration.ZERO;
+
+    /** The most runs at a time. */
+    public int jobs;
+
+    /** The time for each finding; zero to leave it as it is. */
+    public @Nullable Duration shrinking;
+
+    public boolean failsFast;
+
+    /** Whether the findings of earlier searches in {@link #root} run first. */
+    public boolean retries;
+
+    /** Whether the search's own folder outlives the process. */
+    public boolean isSaved = true;
+
+    public String labVersion = "";
+    public String labCommit = "";
+
+    public SearchOptions(Path root) {
+        this.root = root;
+    }
+
+    /** Without a limit, a search also ends when it has found enough. */
+    boolean hasLimit() {
+        return count > 0 || !budget.isZero();
+    }
+
+    /** Returns a seed of this shard, counted from 0. All shards begin with low seeds. */
+    long seed(long number) {
+        return firstSeed + shard.number() - 1 + number * shard.of();
+    }
+
+    /**
+     * Returns this shard's part of so many seeds. Integer.MAX_VALUE means that there is no limit.
+     */
+    long share(int all) {
+        return all == Integer.MAX_VALUE
+                ? all
+                : ((long) all - shard.number() + shard.of()) / shard.of();
+    }
+
+    /** Returns those of some kinds that the user allows. */
+    Set<FaultKind> allowed(Set<FaultKind> possible) {
+        Set<FaultKind> kinds = Sets.newEnumSet(possible, FaultKind.class);
+        kinds.removeIf(kind -> kind.restarts() && waived.contains(Promise.DURABILITY));
+        if (faults != null) {
+            kinds.removeIf(Predicate.not(FaultChoice.parse(faults)::allows));
+        }
+        return kinds;
+    }
+}

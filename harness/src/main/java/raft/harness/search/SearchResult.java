@@ -1,0 +1,78 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.coverage.Coverage;
+import raft.harness.judge.Outcome;
+import raft.harness.judge.Rules;
+import raft.harness.shards.Shard;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What a search has shown, or the shards of one.
+ *
+ * @param failures sorted by seed
+ * @param missing the shards without results
+ * @param clusters the details of a search in real time on this machine, or null
+ */
+public record SearchResult(
+        CampaignFolder folder,
+        CampaignFolder.Parameters parameters,
+        SearchTotals totals,
+        List<CampaignFolder.Failure> failures,
+        List<Shard> missing,
+        @Nullable ClusterResults clusters) {
+    /** With this many one-minute runs, our node should often meet every rare situation. */
+    private static final int ENOUGH_SEEDS = 2_000;
+
+    private static final int RULES_MAX = 3;
+
+    public Outcome outcome() {
+        if (clusters != null) {
+            return clusters.verdict().outcome();
+        }
+        boolean isComplete =
+                totals.unknownSeeds().isEmpty()
+                        && missing.isEmpty()
+                        && neverSucceeded().isEmpty()
+                        && !lacksSituations();
+        return !failures.isEmpty()
+                ? Outcome.VIOLATION
+                : isComplete ? Outcome.VALID : Outcome.UNKNOWN;
+    }
+
+    /**
+     * Returns the kinds of operation that no run has tested. Our node must serve all in each run.
+     */
+    public List<String> neverSucceeded() {
+        Coverage coverage = totals.coverage();
+        return coverage == null || coverage.isOfOwnNode() || !failures.isEmpty()
+                ? List.of()
+                : coverage.neverSucceeded();
+    }
+
+    /** Returns whether a large search of our correct node has missed a rare situation. */
+    public boolean lacksSituations() {
+        Coverage coverage = totals.coverage();
+        boolean isLarge =
+                totals.seedCount() >= ENOUGH_SEEDS
+                        && parameters.workSeconds() >= VirtualLoop.FULL_SECONDS;
+        boolean isPlain = parameters.plant() == null && parameters.faults() == null;
+        return coverage != null
+                && coverage.isOfOwnNode()
+                && isLarge
+                && isPlain
+                && !coverage.never().isEmpty();
+    }
+
+    /** Returns the first failure of each rule, for a few rules. */
+    public List<CampaignFolder.Failure> firstOfEachRule() {
+        Map<String, CampaignFolder.Failure> first = new TreeMap<>();
+        failures.forEach(one -> first.putIfAbsent(one.rule(), one));
+        first.remove(Rules.SIMULATOR.name());
+        return first.values().stream().limit(RULES_MAX).toList();
+    }
+}

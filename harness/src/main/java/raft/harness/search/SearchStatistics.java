@@ -1,0 +1,107 @@
+package raft.harness.search;
+
+import raft.harness.coverage.Coverage;
+import raft.harness.faults.GoalCounts;
+import raft.harness.faults.Promise;
+import raft.harness.judge.CoverageTotals;
+import raft.harness.report.Results;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Sums up the clusters of a search. Replays of findings do not count. */
+public final class SearchStatistics {
+    final Coverage coverage = new Coverage();
+    private final long startNanos = System.nanoTime();
+    private final Set<Integer> sizes = new TreeSet<>();
+    private CoverageTotals messages = CoverageTotals.NONE;
+    private RunResult.Cost cost = RunResult.Cost.NONE;
+    private long clusterCount;
+    private long stormCount;
+    private long episodeCount;
+    private long leaderCount;
+    private boolean hasCompleteStorm;
+    private boolean sawLeader;
+    private double nodeSeconds;
+    private double firstStormSeconds = Double.MAX_VALUE;
+
+    void add(StormFeed feed, RunResult run) {
+        Results results = run.results();
+        cost = cost.plus(run.cost());
+        messages =
+                messages.plus(
+                        results.faults().isEmpty()
+                                ? CoverageTotals.ofAuxiliary(results.messages())
+                                : CoverageTotals.of(results.messages()));
+        if (feed.episodeCount() == 0) {
+            return;
+        }
+        clusterCount++;
+        stormCount += feed.stormCount();
+        episodeCount += feed.episodeCount();
+        nodeSeconds += results.seconds();
+        firstStormSeconds = Math.min(firstStormSeconds, (feed.beganNanos() - startNanos) / 1e9);
+        sizes.add(run.scenario().options().nodeCount());
+        coverage.goals().addAll(GoalCounts.of(results.situations()));
+        sawLeader |= !results.leaders().isEmpty();
+        if (run.isChecked()) {
+            leaderCount += Math.max(0, results.leaders().size() - 1);
+            hasCompleteStorm |=
+                    run.isComplete()
+                            || feed.stormCount() > 1
+                            || (feed.recoveredCount() > 0
+                                    && run.waived().contains(Promise.PROGRESS));
+        }
+    }
+
+    /** Returns the true time since the search began. */
+    double seconds() {
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    CoverageTotals messages() {
+        return messages;
+    }
+
+    boolean hasCompleteStorm() {
+        return hasCompleteStorm;
+    }
+
+    public long clusterCount() {
+        return clusterCount;
+    }
+
+    public long stormCount() {
+        return stormCount;
+    }
+
+    /** Returns the changes of leader in the runs whose history was checked. */
+    public long leaderCount() {
+        return leaderCount;
+    }
+
+    public boolean sawLeader() {
+        return sawLeader;
+    }
+
+    public double nodeSeconds() {
+        return nodeSeconds;
+    }
+
+    /** Returns the fields that campaign.json has only in real time. */
+    Map<String, Object> figures() {
+        Map<String, Object> figures = new TreeMap<>();
+        figures.put("leaderChanges", leaderCount);
+        figures.put("constellations", coverage.constellationCount());
+        figures.put("clusters", clusterCount);
+        figures.put("sizes", sizes);
+        figures.put("episodes", episodeCount);
+        figures.put("secondsToFirstStorm", stormCount == 0 ? -1 : firstStormSeconds);
+        figures.put("clusterSeconds", cost.seconds());
+        figures.put("startSeconds", cost.startSeconds());
+        figures.put("restartSeconds", cost.restartSeconds());
+        return figures;
+    }
+}

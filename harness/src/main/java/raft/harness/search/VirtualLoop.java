@@ -1,0 +1,308 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.bin.ProgramRuns;
+import raft.harness.files.ShellWords;
+import raft.harness.judge.Judgment;
+import raft.harness.judge.Outcome;
+import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.ScenarioGenerator;
+import raft.harness.plan.Seed;
+import raft.harness.plan.Simulation;
+import raft.harness.report.ShortPath;
+import raft.harness.sim.NodeCode;
+import raft.harness.sim.SimRun;
+import raft.harness.subject.Programs;
+import raft.harness.subject.Subject;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs many seeds on several threads. Each run stays in memory and on one thread, and depends only
+ * on its seed.
+ */
+final class VirtualLoop implements SearchLoop {
+    /** The usual length of a run of our node, which a command need not name. */
+    static final int FULL_SECONDS = 60;
+
+    private static final int USUAL_JOBS = 2;
+    private static final int ENOUGH_FAILURES = 5;
+    private static final int SHRINK_SECONDS = 20;
+    private static final int PROGRESS_SECONDS = 5;
+
+    /** Number of failures whose scenario is saved, so that later versions can repeat them. */
+    private static final int SAVED_MAX = 100;
+
+    private final SearchOptions options;
+    private final CampaignFolder.Parameters parameters;
+    private final CampaignFolder folder;
+    private final SearchListener listener;
+    private final NodeCode code;
+    private final ScenarioGenerator storms;
+    private final long startNanos;
+    private final AtomicLong startedCount = new AtomicLong();
+
+    /** The saved failures that came back, by their seeds, which do not run again. */
+    private final Map<Long, Scenario> returned = new HashMap<>();
+
+    private SearchTotals totals = SearchTotals.NONE;
+    private volatile boolean isOver;
+
+    /** Why the runs cannot test or save anything, or null. */
+    private volatile @Nullable IOException error;
+
+    VirtualLoop(
+            Subject subject,
+            SearchOptions options,
+            CampaignFolder.Parameters parameters,
+            CampaignFolder folder,
+            SearchListener listener)
+            throws IOException {
+        this.options = options;
+        this.parameters = parameters;
+        this.folder = folder;
+        this.listener = listener;
+        this.code = subject.code();
+        this.storms =
+                new ScenarioGenerator(
+                        options.allowed(Search.faults(subject)),
+                        options.nodes,
+                        parameters.workSeconds() * 1_000L,
+                        Objects.requireNonNullElse(options.workload, Scenario.REGISTER));
+        String difference =
+                options.isSaved && subject instanceof Programs bin
+                        ? bin.runs().difference(scenario(options.firstSeed))
+                        : "";
+        if (!difference.isEmpty()) {
+            listener.tell("a seed does not repeat the run: " + difference);
+        }
+        this.startNanos = System.nanoTime();
+    }
+
+    private Scenario scenario(long seed) {
+        if (options.faults != null) {
+            return storms.onlyFaults(seed);
+        }
+        return code.program() == null
+                ? Scenario.ofSeed(seed, storms.runMillis(), options.workload)
+                : storms.scenario(seed);
+    }
+
+    @Override
+    public SavedFailure.Retry retry(SavedFailure saved, Deadline share, Deadline end) {
+        SavedFailure.Retry retry = SavedFailure.Retry.PASSED;
+        for (Scenario scenario : saved.scenarios()) {
+            SimRun.Result result = run(scenario);
+            Rule rule = result.judgment().rule();
+            if (result.failed() && !rule.equals(Rules.SIMULATOR)) {
+                if (returned.putIfAbsent(saved.failure().seed(), scenario) == null) {
+                    note(saved.failure().seed(), scenario, result);
+                }
+                return rule.name().equals(saved.failure().rule())
+                        ? SavedFailure.Retry.CAME_BACK
+                        : SavedFailure.Retry.OTHER_FAILURE;
+            }
+            retry =
+                    result.judgment().outcome() == Outcome.VALID
+                            ? saved.passed(result.messages(), options.waived)
+                            : SavedFailure.Retry.UNCHECKED;
+        }
+        return retry;
+    }
+
+    @Override
+    public SearchTotals generate(Deadline budget) throws IOException, InterruptedException {
+        int jobs = options.jobs > 0 ? options.jobs : USUAL_JOBS;
+        try (ExecutorService workers = Executors.newFixedThreadPool(jobs)) {
+            for (int i = 0; i < jobs; i++) {
+                workers.execute(
+                        () -> {
+                            try {
+                                work(budget);
+                            } catch (RuntimeException e) {
+                                error = new IOException("the search failed: " + e, e);
+                                isOver = true;
+                            }
+                        });
+            }
+            workers.shutdown();
+            try {
+                while (!workers.awaitTermination(PROGRESS_SECONDS, TimeUnit.SECONDS)) {
+                    listener.progress(progress(budget));
+                }
+            } finally {
+                isOver = true;
+            }
+        }
+        if (error != null) {
+            throw error;
+        }
+        return totals.withHeap();
+    }
+
+    private void work(Deadline budget) {
+        while (!isOver && !listener.isStopped()) {
+            long number = startedCount.getAndIncrement();
+            // A search without any run would call its subject valid.
+            if (number >= options.share(parameters.count()) || (number > 0 && budget.hasPassed())) {
+                return;
+            }
+            long seed = options.seed(number);
+            if (!returned.containsKey(seed)) {
+                Scenario scenario = scenario(seed);
+                note(seed, scenario, run(scenario));
+            }
+        }
+    }
+
+    private SimRun.Result run(Scenario scenario) {
+        try {
+            return SimRun.run(scenario, code, null);
+        } catch (RuntimeException e) {
+            // A failure of the simulator says nothing about the node, but it must be reported.
+            Judgment crash = Judgment.violation(Rules.SIMULATOR, "the simulator failed: " + e);
+            return new SimRun.Result(crash, 0, 0, 0, 0, List.of(), null, List.of(), false, null);
+        }
+    }
+
+    private synchronized void note(long seed, Scenario scenario, SimRun.Result result) {
+        totals = totals.plus(SearchTotals.of(seed, result, seconds()));
+        try {
+            if (result.failed()) {
+                save(seed, scenario, result);
+            } else if (result.judgment().outcome() == Outcome.ERROR) {
+                error = new IOException(result.judgment().words());
+            }
+        } catch (IOException e) {
+            error = e;
+        }
+        long enough = options.failsFast ? 1 : options.hasLimit() ? Long.MAX_VALUE : ENOUGH_FAILURES;
+        if (error != null || totals.failureCount() >= enough) {
+            isOver = true;
+        }
+    }
+
+    private void save(long seed, Scenario scenario, SimRun.Result result) throws IOException {
+        boolean needsFile = options.faults != null || returned.containsKey(seed);
+        List<String> words = new ArrayList<>(List.of(Seed.here(seed).toString()));
+        ShellWords.add(
+                words,
+                "--time-limit",
+                parameters.workSeconds() == FULL_SECONDS ? null : parameters.workSeconds() + "s");
+        ShellWords.add(words, "--workload", options.workload);
+        ShellWords.add(words, "--nodes", options.nodes == 0 ? null : options.nodes);
+        String run =
+                (needsFile
+                                ? ShortPath.argument(folder.wholeScenario(seed))
+                                : ShellWords.line(words))
+                        + parameters.nodes().words();
+        var failure =
+                new CampaignFolder.Failure(
+                        seed,
+                        code.program() == null ? scenario.words() : ProgramRuns.words(scenario),
+                        result.judgment().rule().name(),
+                        result.judgment().words(),
+                        Long.toHexString(result.digest()),
+                        ShellWords.lab("sim replay ") + run,
+                        ShellWords.lab("shell -c ")
+                                + ShellWords.doubleQuoted("load " + run + "; goto violation; why"),
+                        Simulation.name(),
+                        needsFile,
+                        false);
+        listener.failed(failure);
+        if (needsFile || totals.failureCount() <= SAVED_MAX) {
+            ScenarioFile.write(
+                    folder.wholeScenario(seed),
+                    scenario,
+                    Showed.of(result, parameters.nodes()).by(code.program()));
+        }
+        folder.failed(failure);
+    }
+
+    @Override
+    public void shrink(SearchResult result) throws IOException, InterruptedException {
+        int seconds =
+                options.shrinking == null
+                        ? SHRINK_SECONDS
+                        : Math.toIntExact(options.shrinking.toSeconds());
+        // Ctrl-C ends only the phase in which it was pressed.
+        BooleanSupplier stopped = listener.isStopped() ? () -> false : listener::isStopped;
+        for (CampaignFolder.Failure found : result.firstOfEachRule()) {
+            if (seconds > 0 && !stopped.getAsBoolean()) {
+                shrink(found, seconds, stopped);
+            }
+        }
+    }
+
+    private void shrink(CampaignFolder.Failure found, int seconds, BooleanSupplier stopped)
+            throws IOException, InterruptedException {
+        long seed = found.seed();
+        Scenario scenario = returned.getOrDefault(seed, scenario(seed));
+        SimRun.Result failure = run(scenario);
+        String other = found.showed().difference(failure, parameters.nodes());
+        if (!other.isEmpty()) {
+            listener.print("seed " + seed + " was not shrunk. " + other);
+            return;
+        }
+        listener.tell("shrinking seed " + seed + " for up to " + seconds + " s");
+        Path file = folder.scenario(seed);
+        Shrunk small =
+                Shrunk.of(scenario, failure, code, parameters.nodes(), seconds, stopped, file);
+        listener.print(
+                "seed %d shrunk: %s -> %s"
+                        .formatted(seed, Shrinker.size(scenario), Shrinker.size(small.scenario())));
+        listener.print(
+                "  %s%s%s   (%s)"
+                        .formatted(
+                                ShellWords.lab("sim replay "),
+                                ShortPath.argument(file),
+                                parameters.nodes().words(),
+                                small.secondRun()));
+    }
+
+    private double seconds() {
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    private synchronized String progress(Deadline budget) {
+        return progress(
+                totals.seedCount(),
+                options.share(parameters.count()),
+                totals.failureCount(),
+                seconds(),
+                seconds() + budget.secondsLeft());
+    }
+
+    /**
+     * @param wanted number of runs; Integer.MAX_VALUE if only the budget ends the search
+     */
+    static String progress(long done, long wanted, long failed, double seconds, double budget) {
+        double left = Math.min(budget - seconds, seconds / done * (wanted - done));
+        return done
+                + (wanted < Integer.MAX_VALUE ? " of " + wanted : "")
+                + " runs, "
+                + failed
+                + " failed"
+                + (done == 0
+                        ? ""
+                        : left < 90
+                                ? ", " + Math.max(0, Math.round(left)) + " s left"
+                                : left < 5400
+                                        ? ", " + Math.round(left / 60) + " min left"
+                                        : ", " + Math.round(left / 3600) + " h left");
+    }
+}

@@ -1,0 +1,276 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.checker.history.HistoryEvent;
+import raft.harness.cluster.Cluster;
+import raft.harness.cluster.MessageProgress;
+import raft.harness.cluster.ScaledClock;
+import raft.harness.faults.FaultPlan;
+import raft.harness.faults.Needs;
+import raft.harness.judge.ReachedGoals;
+import raft.harness.judge.RunRecord;
+import raft.harness.plan.Load;
+import raft.harness.plan.Scenario;
+import raft.harness.run.Interruptible;
+import raft.harness.run.Steering;
+import raft.harness.subject.Setup;
+import raft.harness.subject.Subject;
+
+import java.io.IOException;
+import java.util.Objects;
+
+/**
+ * Steers one cluster through many episodes. The first cluster of a search plays those of the {@link
+ * Calibrator} before all others. After each episode, a broken rule or a wrong answer ends the run.
+ */
+final class WarmCluster implements Steering, AutoCloseable {
+    /** However fast their clocks run, nodes get this much true time to recover. */
+    private static final double PATIENCE_SECONDS_MIN = 2;
+
+    final ScaledClock clock;
+    private final ProgramProfile profile;
+    private final Scenario first;
+    private final Runner.EpisodeSource episodes;
+    private final Runner.Conditions conditions;
+    private final RunHandle handle;
+    private final IdleAccelerator accelerator;
+    private final WriteLatencies writes = new WriteLatencies();
+    private final long bornNanos = System.nanoTime();
+    private Interruptible.@Nullable Inside starting;
+    private @Nullable Cluster cluster;
+    private @Nullable Calibrator calibrator;
+    private @Nullable SpeedController controller;
+    private ClusterCosts costs = new ClusterCosts(0);
+    private long firstElectionMillis;
+    private double bootSeconds;
+    private double readySeconds;
+    private boolean hasWrongAnswer;
+
+    WarmCluster(
+            ProgramProfile profile,
+            Scenario first,
+            Runner.EpisodeSource episodes,
+            Runner.Conditions conditions,
+            RunHandle handle) {
+        this.profile = profile;
+        this.first = first;
+        this.episodes = episodes;
+        this.conditions = conditions;
+        this.handle = handle;
+        this.clock = conditions.atTrueSpeed() ? ScaledClock.TRUE : profile.newClock();
+        this.accelerator = new IdleAccelerator(clock);
+    }
+
+    private double age() {
+        return (System.nanoTime() - bornNanos) / 1e9;
+    }
+
+    // ---- The start
+
+    /** From here until {@link #begin}, the handle ends the run by an interrupt. */
+    Cluster start(Subject subject, Setup usual) throws IOException {
+        starting = handle.starting.enter();
+        if (handle.isFinishing()) {
+            throw new IOException("the search has ended");
+        }
+        if (profile.calibration() == null && clock.isAdjustable()) {
+            accelerator.start();
+        }
+        Needs needs =
+                conditions.hasDiskFaults() ? new Needs(false, true, false, true) : usual.needs();
+        Cluster started =
+                subject.start(
+                        usual.with(
+                                needs.paced(clock.isAdjustable()),
+                                clock,
+                                profile.startupMillisMax()));
+        long waitedMillis = Math.max(0, started.firstWriteMillis());
+        firstElectionMillis =
+                electionPart(started, clock.nanosInLast(waitedMillis * 1_000_000) / 1_000_000);
+        accelerator.sawFirstWrite();
+        readySeconds = age();
+        bootSeconds = readySeconds - waitedMillis / 1e3;
+        checkClocks(started);
+        if (profile.calibration() == null) {
+            limitAcceleration(started);
+        }
+        return started;
+    }
+
+    /**
+     * The wait for the first write may hold several terms and a client's timeout. The first
+     * candidate had the shortest of all timeouts.
+     */
+    private static long electionPart(Cluster started, long waitedMillis) {
+        long timeoutMillis =
+                started.messageProgress().firstCandidacyMillis()
+                        - (started.utcMillis() - waitedMillis);
+        return timeoutMillis > 0 ? Math.min(waitedMillis, timeoutMillis * 3 / 2) : waitedMillis;
+    }
+
+    private void limitAcceleration(Cluster nodes) {
+        long ageNanos = clock.nanosInLast(Math.round(1e9 * (age() - bootSeconds)));
+        accelerator.sawMessages(nodes.messageProgress().count() * 1e9 / Math.max(1, ageNanos));
+    }
+
+    private void checkClocks(Cluster nodes) {
+        if (clock.isAdjustable() && !nodes.whyNotFast().isEmpty()) {
+            profile.keepTrueTime(nodes.whyNotFast());
+            accelerator.close();
+            clock.setSpeed(1);
+        }
+    }
+
+    @Override
+    public void begin(Cluster started, Load load) {
+        leaveStart();
+        cluster = started;
+        costs = new ClusterCosts(age());
+        Calibration known = profile.calibration();
+        if (!conditions.atTrueSpeed()) {
+            // Only the first cluster tests the client.
+            profile.started(clock, known == null ? readySeconds : age(), bootSeconds);
+        }
+        if (known == null) {
+            calibrator = new Calibrator(started, first.with(load), writes, firstElectionMillis);
+        } else {
+            control(known).started(age(), bootSeconds);
+        }
+    }
+
+    private void leaveStart() {
+        if (starting != null) {
+            starting.close();
+            starting = null;
+        }
+    }
+
+    private SpeedController control(Calibration calibration) {
+        controller =
+                new SpeedController(
+                        calibration,
+                        writes,
+                        profile.startSpeed(),
+                        profile.cruising(),
+                        patienceSeconds());
+        return controller;
+    }
+
+    private void endCalibration() {
+        accelerator.close();
+        if (calibrator != null) {
+            Calibration measured = calibrator.result();
+            calibrator = null;
+            profile.calibrated(measured, clock.speed());
+            writes.clear();
+            var _ = control(measured);
+        }
+    }
+
+    // ---- Episodes
+
+    @Override
+    public @Nullable Scenario next(RunRecord record) {
+        Cluster nodes = Objects.requireNonNull(cluster);
+        profile.learnFrom(nodes);
+        handle.setLeaderChanges(Math.max(0, record.leaderChanges().size() - 1));
+        Scenario measuring = calibrator == null ? null : calibrator.next(record);
+        if (measuring != null) {
+            limitAcceleration(nodes);
+            return measuring;
+        }
+        endCalibration();
+        checkClocks(nodes);
+        MessageProgress messages = nodes.messageProgress();
+        boolean hasWrongClock = profile.keepsTrueTime() == clock.isAdjustable();
+        if (isOver() || messages.breaksRule() || messages.isNearlyFull() || hasWrongClock) {
+            return null;
+        }
+        profile.setCruising(Objects.requireNonNull(controller).cruising());
+
+        return episodes.next(
+                new ClusterProgress(
+                        profile.capabilities(nodes),
+                        Objects.requireNonNull(profile.calibration()),
+                        ReachedGoals.of(record, nodes),
+                        messages.constellations(),
+                        nodes.nowNanos() / 1e9,
+                        costs.startSeconds(),
+                        costs.affordsRestart(),
+                        costs.isWorn()));
+    }
+
+    /** Takes the history while it grows. */
+    void recorded(HistoryEvent event) {
+        writes.add(event);
+    }
+
+    @Override
+    public void look(boolean isRestarting, long outageNanos) {
+        if (calibrator != null && calibrator.givesUp(outageNanos)) {
+            endCalibration();
+        }
+        if (controller == null) {
+            return;
+        }
+        double now = age();
+        if (clock.isAdjustable() && !profile.keepsTrueTime()) {
+            clock.setSpeed(controller.speed(now, isRestarting, outageNanos));
+        }
+        costs.look(now, isRestarting, controller.cruising());
+        handle.setSpeed(clock.speed());
+    }
+
+    @Override
+    public void sawWrongAnswer() {
+        hasWrongAnswer = true;
+    }
+
+    @Override
+    public boolean isOver() {
+        return handle.isFinishing()
+                || (hasWrongAnswer && conditions.endsAtWrongAnswer() && calibrator == null);
+    }
+
+    private double patienceSeconds() {
+        return Math.max(PATIENCE_SECONDS_MIN, profile.bootSeconds());
+    }
+
+    @Override
+    public long stallNanosMin() {
+        Calibration known = profile.calibration();
+        long electionMillis = known == null ? firstElectionMillis : known.electionMillis();
+        return Math.max(
+                FaultPlan.stallMillis(electionMillis) * 1_000_000,
+                clock.nanosInLast(Math.round(1.5e9 * patienceSeconds())));
+    }
+
+    @Override
+    public boolean hadFastClocks() {
+        return clock.topSpeed() > 1;
+    }
+
+    // ---- The end
+
+    boolean hasBegun() {
+        return cluster != null;
+    }
+
+    RunResult.Cost cost() {
+        return new RunResult.Cost(
+                age(), hasBegun() ? costs.startSeconds() : age(), costs.restartSeconds());
+    }
+
+    @Override
+    public void close() {
+        leaveStart();
+        accelerator.close();
+        if (!handle.isFinishing()) {
+            endCalibration();
+            if (!hasBegun()) {
+                profile.failedToStart(clock);
+            }
+        }
+    }
+}

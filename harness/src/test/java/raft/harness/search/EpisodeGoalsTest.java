@@ -1,0 +1,86 @@
+package raft.harness.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import raft.harness.faults.CoverageGoal;
+import raft.harness.faults.FaultKind;
+import raft.harness.judge.Judgment;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.ScenarioGenerator;
+import raft.harness.plan.SimOptions;
+import raft.harness.plan.SimulatedFaults;
+import raft.harness.plan.episodes.Episode;
+import raft.harness.plan.episodes.Episodes;
+import raft.harness.sim.NodeCode;
+import raft.harness.sim.SimRun;
+import raft.harness.subject.Subject;
+import raft.testing.NeedsPrograms;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Runs each episode alone in virtual time, on a correct Raft. */
+@NeedsPrograms({"python3", "node"})
+final class EpisodeGoalsTest {
+    private static final int SEEDS_MAX = 8;
+
+    private static Subject small;
+    private static Subject withSnapshots;
+
+    @BeforeAll
+    static void prepare() throws Exception {
+        small = TestSubjects.program(TestSubjects.HOME.resolve("examples/raft.py"));
+        withSnapshots =
+                TestSubjects.program(TestSubjects.HOME.resolve("examples/quorum/quorum.js"));
+    }
+
+    static List<Episode> episodes() {
+        return Episodes.ALL;
+    }
+
+    @ParameterizedTest
+    @MethodSource("episodes")
+    void anEpisodeReachesItsGoal(Episode episode) throws IOException {
+        Subject program =
+                episode.goal().needs().contains(CoverageGoal.Need.SNAPSHOTS)
+                        ? withSnapshots
+                        : small;
+        boolean needsOwnNode = !Search.faults(program).containsAll(episode.needs().faults());
+        NodeCode code = needsOwnNode ? NodeCode.right() : program.code();
+        Set<FaultKind> faults = needsOwnNode ? SimulatedFaults.inStorms() : Search.faults(program);
+
+        boolean isReached =
+                IntStream.rangeClosed(1, SEEDS_MAX)
+                        .anyMatch(
+                                seed ->
+                                        reached(episode, seed, faults, code)
+                                                .contains(episode.goal()));
+
+        assertThat(isReached).as("%s", episode.goal()).isTrue();
+    }
+
+    @Test
+    void withoutFaultsNoGoalIsReached() throws IOException {
+        assertThat(reached(episodes().getFirst(), 1, Set.of(), small.code())).isEmpty();
+    }
+
+    private static List<CoverageGoal> reached(
+            Episode episode, int seed, Set<FaultKind> faults, NodeCode code) {
+        SimOptions calm = SimOptions.defaults(seed, Math.max(3, episode.needs().nodesMin())).calm();
+        SimRun.Result run =
+                SimRun.run(
+                        new ScenarioGenerator(faults, 0, 5_000, Scenario.REGISTER)
+                                .repeating(episode, calm),
+                        code,
+                        null);
+        assertThat(run.judgment()).isEqualTo(Judgment.VALID);
+        return run.coverage().goals().reached();
+    }
+}

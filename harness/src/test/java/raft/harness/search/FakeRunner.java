@@ -1,0 +1,130 @@
+package raft.harness.search;
+
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.GoalCounts;
+import raft.harness.plan.Load;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.episodes.ClusterCapabilities;
+import raft.harness.report.Results;
+
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/** Nodes that only pretend to run. A cluster plays episodes until its results have a flaw. */
+final class FakeRunner implements Runner {
+    static final Calibration CALIBRATION = new Calibration(1_000, 100, 2, Load.USUAL);
+    private static final JsonMapper JSON =
+            JsonMapper.builder()
+                    .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                    .build();
+
+    record Played(Scenario scenario, Conditions conditions, boolean isReplay) {
+        boolean has(FaultKind kind) {
+            return scenario.plan().faults().stream().anyMatch(fault -> fault.kind() == kind);
+        }
+
+        boolean isFast() {
+            return !conditions.atTrueSpeed();
+        }
+
+        int faultCount() {
+            return scenario.plan().faults().size();
+        }
+    }
+
+    final List<Played> runs = new CopyOnWriteArrayList<>();
+    double startCost = 1e-9;
+    boolean affordsRestart = true;
+    private final Path folder;
+    private final BiConsumer<Played, ObjectNode> bugs;
+    private volatile boolean hasStarted;
+
+    /**
+     * @param bugs changes the results of a valid run
+     */
+    FakeRunner(Path folder, BiConsumer<Played, ObjectNode> bugs) {
+        this.folder = folder;
+        this.bugs = bugs;
+    }
+
+    @Override
+    public double startSeconds() {
+        return hasStarted ? startCost : 0;
+    }
+
+    @Override
+    public RunResult run(
+            Scenario first, EpisodeSource more, Conditions conditions, RunHandle handle)
+            throws IOException {
+        var all =
+                new ClusterCapabilities(
+                        Scenario.members(first.options()),
+                        Set.of(FaultKind.values()),
+                        1_000,
+                        true,
+                        true);
+        Played played = new Played(first, conditions, more.equals(EpisodeSource.NONE));
+        ObjectNode results = results(played);
+        hasStarted |= !results.path("verdict").asString().equals("error");
+        while (results.path("verdict").asString().equals("valid") && !handle.isFinishing()) {
+            Scenario next =
+                    more.next(
+                            new ClusterProgress(
+                                    all,
+                                    CALIBRATION,
+                                    new GoalCounts(),
+                                    Set.of(),
+                                    0,
+                                    startCost,
+                                    affordsRestart,
+                                    true));
+            if (next == null) {
+                break;
+            }
+            played =
+                    new Played(
+                            next.with(
+                                    played.scenario
+                                            .plan()
+                                            .followedBy(next.plan(), played.faultCount())),
+                            conditions,
+                            false);
+            results = results(played);
+        }
+        runs.add(played);
+        Path run = Files.createTempDirectory(folder, "run");
+        Files.createFile(run.resolve("plan.json"));
+        results.put("run", run.toString());
+        return new RunResult(
+                played.scenario,
+                conditions.waived(),
+                JSON.treeToValue(results, Results.class),
+                played.isFast() ? 10 : 1,
+                false,
+                RunResult.Cost.NONE);
+    }
+
+    private ObjectNode results(Played played) {
+        ObjectNode results =
+                JSON.createObjectNode().put("verdict", "valid").put("linearizability", "valid");
+        Stream.of("reasons", "brokenRules", "gates", "leaders", "faults")
+                .forEach(results::putArray);
+        played.scenario
+                .plan()
+                .faults()
+                .forEach(fault -> results.withArray("faults").addObject().put("id", fault.id()));
+        results.putObject("situations");
+        bugs.accept(played, results);
+        return results;
+    }
+}

@@ -1,0 +1,345 @@
+package raft.harness.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import raft.harness.faults.FaultKind;
+import raft.harness.faults.PlannedFault;
+import raft.harness.faults.Promise;
+import raft.harness.judge.Overheard;
+import raft.harness.judge.Readings;
+import raft.harness.judge.Rule;
+import raft.harness.judge.Rules;
+import raft.harness.plan.Scenario;
+
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/** Tests the decisions of the search, on nodes that only pretend to run. */
+final class RealLoopTest {
+
+    private Path folder;
+    @TempDir private Path root;
+    private final List<Finding> printed = new ArrayList<>();
+    private FakeRunner runner;
+    private boolean stopsAtFirstLine;
+
+    @BeforeEach
+    void createFolder() throws IOException {
+        folder = Files.createDirectory(root.resolve("runs"));
+    }
+
+    private final class Listener implements SearchListener {
+        private boolean hasTold;
+
+        @Override
+        public void tell(String line) {
+            hasTold = true;
+        }
+
+        @Override
+        public void progress(String line) {}
+
+        @Override
+        public void found(Finding finding) {
+            printed.add(finding);
+        }
+
+        @Override
+        public double load() {
+            return 0.8;
+        }
+
+        @Override
+        public boolean isStopped() {
+            return stopsAtFirstLine && hasTold;
+        }
+    }
+
+    private ClusterResults search(BiConsumer<FakeRunner.Played, ObjectNode> bugs) throws Exception {
+        runner = new FakeRunner(folder, bugs);
+        return search(runner, 6, Duration.ofHours(1));
+    }
+
+    private ClusterResults search(Runner nodes, int count, Duration budget) throws Exception {
+        SearchOptions options = new SearchOptions(root);
+        options.count = count;
+        options.jobs = 1;
+        options.shrinking = Duration.ofHours(1);
+        options.failsFast = count == Integer.MAX_VALUE;
+        try (var loop =
+                new RealLoop(
+                        nodes,
+                        3,
+                        options,
+                        CampaignFolder.create(root, 1, Instant.EPOCH),
+                        new Listener())) {
+            loop.generate(Deadline.after(budget));
+            return loop.clusters();
+        }
+    }
+
+    private static void breaks(Rule rule, ObjectNode results) {
+        results.put("verdict", "violation");
+        results.withArray("brokenRules")
+                .addObject()
+                .put("rule", rule.name())
+                .put("words", "")
+                .put("millis", -1);
+    }
+
+    private static void readsStale(ObjectNode results) {
+        results.put("verdict", "violation").put("explanation", "old").put("onlyStaleReads", true);
+    }
+
+    @Test
+    void whatHappensOnlyWithFastClocksAccusesNobody() throws Exception {
+        for (Rule rule : List.of(Rules.CRASH, Rules.LIVENESS, Rules.LINEARIZABILITY)) {
+            ClusterResults totals =
+                    search(
+                            (run, results) -> {
+                                if (run.faultCount() == 0) {
+                                    return;
+                                }
+                                if (run.isFast() && rule.isOfHistory()) {
+                                    readsStale(results);
+                                } else if (run.isFast()) {
+                                    breaks(rule, results);
+                                }
+                            });
+
+            assertThat(totals.findings()).isEmpty();
+            assertThat(totals.unconfirmed()).hasSize(1);
+        }
+    }
+
+    @Test
+    void aCrashThatHappensAgainAtTrueSpeedCounts() throws Exception {
+        ClusterResults totals =
+                search(
+                        (run, results) -> {
+                            if (run.has(FaultKind.PACKETS_LATE_IN)) {
+                                breaks(Rules.CRASH, results);
+                            }
+                        });
+
+        assertThat(totals.findings()).extracting(Finding::kind).containsExactly(Finding.Kind.CRASH);
+    }
+
+    @Test
+    void aBrokenRuleCountsAtAnySpeedAndItsPlanIsShrunk() throws Exception {
+        ClusterResults totals =
+                search(
+                        (run, results) -> {
+                            if (run.isFast() && run.has(FaultKind.PACKETS_LATE_OUT)) {
+                                breaks(Rules.ONE_VOTE, results);
+                            }
+                        });
+
+        Finding finding = totals.findings().getFirst();
+        assertThat(finding.run().scenario().plan().faults())
+                .extracting(PlannedFault::kind)
+                .containsExactly(FaultKind.PACKETS_LATE_OUT);
+        assertThat(List.of(finding.failedCount(), finding.runCount())).containsExactly(5, 5);
+        assertThat(totals.waived()).isEmpty();
+        try (Stream<Path> kept = Files.list(folder)) {
+            assertThat(kept).containsExactly(finding.run().folder());
+        }
+    }
+
+    @Test
+    void shallowFindingsAreWaivedAndTheMostSeriousComesFirst() throws Exception {
+        ClusterResults totals =
+                search(
+                        (run, results) -> {
+                            if (!run.conditions().waived().contains(Promise.FRESH_READS)) {
+                                readsStale(results);
+                            } else if (run.has(FaultKind.KILL_ONE)) {
+                                breaks(Rules.TERMS, results);
+                            }
+                        });
+
+        assertThat(totals.findings())
+                .extracting(Finding::kind)
+                .containsExactly(Finding.Kind.BROKEN_RULE, Finding.Kind.STALE_READ);
+        assertThat(totals.waived())
+                .containsExactlyInAnyOrder(Promise.FRESH_READS, Promise.DURABILITY);
+        assertThat(runner.runs.getLast().scenario().plan().faults())
+                .noneMatch(fault -> fault.kind().restarts());
+    }
+
+    @Test
+    void aFailedClusterIsKeptAndTheSearchGoesOn() throws Exception {
+        ClusterResults totals =
+                search(
+                        (run, results) -> {
+                            if (run.conditions().hasDiskFaults()) {
+                                results.put("verdict", "error").withArray("reasons").add("late");
+                            }
+                        });
+        assertThat(totals.statistics().stormCount()).isEqualTo(6);
+        assertThat(totals.failures()).isNotEmpty().allMatch(run -> Files.exists(run.folder()));
+    }
+
+    @Test
+    void aCostlyClusterGetsAllStormsAndOnlyTheRestartsThatItAffords() throws Exception {
+        runner = new FakeRunner(folder, (_, _) -> {});
+        runner.startCost = 300;
+        runner.affordsRestart = false;
+        SearchStatistics sums = search(runner, 6, Duration.ofHours(1)).statistics();
+        assertThat(List.of(sums.clusterCount(), sums.stormCount())).containsExactly(1L, 6L);
+        assertThat(runner.runs.getFirst().scenario().plan().faults())
+                .noneMatch(fault -> fault.kind().restarts());
+    }
+
+    @Test
+    void aStallDoesNotEndTheSearch() throws Exception {
+        ClusterResults totals =
+                search(
+                        (run, results) -> {
+                            if (run.faultCount() > 0
+                                    && !run.conditions().waived().contains(Promise.PROGRESS)) {
+                                breaks(Rules.LIVENESS, results);
+                            }
+                        });
+        assertThat(printed).extracting(Finding::kind).containsExactly(Finding.Kind.STALL);
+        assertThat(totals.waived()).containsExactly(Promise.PROGRESS);
+    }
+
+    @Test
+    void aStopKeepsTheFinding() throws Exception {
+        stopsAtFirstLine = true;
+        ClusterResults totals =
+                search(
+                        (run, results) -> {
+                            if (run.faultCount() > 5) {
+                                breaks(Rules.ONE_VOTE, results);
+                            }
+                        });
+        assertThat(totals.findings()).hasSize(1).isEqualTo(printed);
+        assertThat(printed.getFirst().run().folder()).exists();
+        assertThat(runner.runs).noneMatch(FakeRunner.Played::isReplay);
+    }
+
+    @Test
+    void aFindingThatNoNewClusterShowsKeepsItsOwnRun() throws Exception {
+        Finding finding =
+                search(
+                                (run, results) -> {
+                                    if (run.faultCount() > 5 && !run.isReplay()) {
+                                        breaks(Rules.ONE_VOTE, results);
+                                    }
+                                })
+                        .findings()
+                        .getFirst();
+        assertThat(finding.failedCount()).isZero();
+        assertThat(finding.runCount()).isPositive();
+        assertThat(finding.run().folder()).exists();
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void theBudgetEndsASearchWhoseNodesNeverAnswer() throws Exception {
+        Runner hanging =
+                new Runner() {
+                    @Override
+                    public RunResult run(
+                            Scenario first,
+                            EpisodeSource more,
+                            Conditions conditions,
+                            RunHandle handle)
+                            throws InterruptedException {
+                        while (!handle.isFinishing()) {
+                            Thread.sleep(10);
+                        }
+                        return null;
+                    }
+
+                    @Override
+                    public double startSeconds() {
+                        return 0.001;
+                    }
+                };
+        assertThat(search(hanging, 6, Duration.ofMillis(200)).verdict().isInconclusive()).isTrue();
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES) // Without the finding, this search does not end.
+    void aCrashThatNeedsAWholeStormIsConfirmedAtALaterTry() throws Exception {
+
+        runner =
+                new FakeRunner(
+                        folder,
+                        (run, results) -> {
+                            results.put("seconds", 100);
+                            if (run.isFast()
+                                    ? run.faultCount() > 0
+                                    : run.scenario().runNanos() == 100_000_000_000L) {
+                                breaks(Rules.CRASH, results);
+                            }
+                        });
+        assertThat(search(runner, Integer.MAX_VALUE, Duration.ofHours(1)).findings())
+                .extracting(Finding::kind)
+                .contains(Finding.Kind.CRASH);
+    }
+
+    @Test
+    void aPlanThatFailsOnlyIfItIsRepeatedSaysSo() throws Exception {
+        ClusterResults totals =
+                search(
+                        (run, results) -> {
+                            if (run.faultCount() > 5) {
+                                breaks(Rules.ONE_VOTE, results);
+                            }
+                        });
+
+        Finding finding = totals.findings().getFirst();
+        assertThat(finding.rounds()).isEqualTo(6);
+        assertThat(finding.run().scenario().plan().faults()).hasSize(6);
+    }
+
+    @Test
+    void nodesThatDoNotStartEndTheSearch() {
+        assertThatThrownBy(
+                        () ->
+                                search(
+                                        (_, results) ->
+                                                results.put("verdict", "error")
+                                                        .withArray("reasons")
+                                                        .add("n1 ended during startup")))
+                .hasMessage("n1 ended during startup");
+    }
+
+    @Test
+    void aRuleThatWasOnOnlyInReplaysIsUnchecked() throws Exception {
+        ClusterResults totals =
+                search(
+                        (run, results) -> {
+                            if (run.isFast() && run.faultCount() > 0) {
+                                breaks(Rules.CRASH, results);
+                            }
+                            Overheard.Reading reading =
+                                    run.isReplay() ? Readings.on(3) : Readings.off("of a restart");
+                            results.set("messages", JsonMapper.shared().valueToTree(reading));
+                        });
+
+        assertThat(totals.messages().lines().getFirst())
+                .endsWith("(JSON); checked logs; did not check votes, because of a restart");
+    }
+}

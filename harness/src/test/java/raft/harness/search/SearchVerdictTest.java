@@ -1,0 +1,38 @@
+package raft.harness.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Path;
+
+final class SearchVerdictTest {
+    @ParameterizedTest
+    @CsvSource({
+        "3, false, 1, true, 10, 0, ''",
+        "3, false, 1, true, 9, 2, .*--budget.*",
+        "3, true, 1, true, 9, 0, .*raise --count",
+        "3, true, 0, true, 50, 2, no storm.*",
+        "1, false, 1, true, 0, 0, elections could not be counted.*",
+        "3, false, 1, false, 0, 0, elections could not be counted.*"
+    })
+    void aSearchNeedsElectionsIfItCanCountThem(
+            int nodes,
+            boolean hasCount,
+            int completeStorms,
+            boolean sawLeader,
+            int leaderChanges,
+            int status,
+            String caveat) {
+        SearchOptions asked = new SearchOptions(Path.of(""));
+        asked.nodes = nodes;
+        asked.count = hasCount ? 1 : 0;
+
+        SearchVerdict verdict =
+                SearchVerdict.of(asked, completeStorms > 0, sawLeader, leaderChanges);
+        assertThat(verdict.outcome().exitStatus()).isEqualTo(status);
+        assertThat(verdict.caveat()).matches(caveat);
+        assertThat(verdict.failedGates()).hasSize(status == 0 ? 0 : 1);
+    }
+}
