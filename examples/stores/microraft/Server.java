@@ -1,7 +1,10 @@
 import static io.microraft.MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER;
 import static io.microraft.MembershipChangeMode.REMOVE_MEMBER;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.*;
+
 import io.microraft.*;
 import io.microraft.exception.*;
 import io.microraft.model.impl.DefaultRaftModelFactory;
@@ -15,6 +18,7 @@ import io.microraft.report.*;
 import io.microraft.statemachine.StateMachine;
 import io.microraft.store.sqlite.RaftSqliteStore;
 import io.microraft.transport.Transport;
+
 import java.io.*;
 import java.net.*;
 import java.util.*;
@@ -35,6 +39,7 @@ public class Server {
 
     /** A node that returns without its files needs a new identity: a new generation. */
     record Member(String name, long generation) implements RaftEndpoint {
+        @Override
         public Object getId() {
             return name + "." + generation;
         }
@@ -44,7 +49,7 @@ public class Server {
         System.setProperty("org.jooq.no-logo", "true");
         System.setProperty("org.jooq.no-tips", "true");
         for (String node : List.of(args).subList(2, args.length)) {
-            PORTS.put(node.split("=")[0], Integer.valueOf(node.split("=")[1]));
+            PORTS.put(node.split("=", -1)[0], Integer.valueOf(node.split("=", -1)[1]));
         }
         var config =
                 RaftConfig.newBuilder()
@@ -114,7 +119,7 @@ public class Server {
                 if (line.startsWith("{")) {
                     Network.receive(JsonParser.parseString(line).getAsJsonObject());
                 } else {
-                    socket.getOutputStream().write((answer(line) + "\n").getBytes());
+                    socket.getOutputStream().write((answer(line) + "\n").getBytes(UTF_8));
                 }
             }
         } catch (IOException | JsonParseException e) {
@@ -125,7 +130,7 @@ public class Server {
     /** Returns "ok RESULT", "refused" if nothing was done, or "unknown REASON". */
     static String answer(String line) {
         try {
-            String[] words = line.split(" ");
+            String[] words = line.split(" ", -1);
             return switch (words[0]) {
                 case "read" -> "ok " + query(line, READS);
                 case "write", "cas" -> "ok " + result(raft.replicate(line));
@@ -187,7 +192,7 @@ public class Server {
     static String ask(String name, String line) {
         try (Socket socket = connect(PORTS.get(name))) {
             socket.setSoTimeout(3000);
-            socket.getOutputStream().write((line + "\n").getBytes());
+            socket.getOutputStream().write((line + "\n").getBytes(UTF_8));
             return Objects.requireNonNullElse(lines(socket).readLine(), "unknown");
         } catch (IOException e) {
             return "unknown " + e;
@@ -197,19 +202,20 @@ public class Server {
     static Socket connect(int port) throws IOException {
         var socket = new Socket();
         socket.setTcpNoDelay(true);
-        socket.connect(new InetSocketAddress("127.0.0.1", port), 1000);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1000);
         return socket;
     }
 
     static BufferedReader lines(Socket socket) throws IOException {
-        return new BufferedReader(new InputStreamReader(socket.getInputStream()));
+        return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
     }
 
     static class Values implements StateMachine {
         final Map<Object, Object> values = new TreeMap<>();
 
+        @Override
         public Object runOperation(long index, Object operation) {
-            String[] words = ((String) operation).split(" ");
+            String[] words = ((String) operation).split(" ", -1);
             return switch (words[0]) {
                 case "read" -> values.getOrDefault(words[1], "");
                 case "write" -> values.put(words[1], words[2]);
@@ -218,15 +224,18 @@ public class Server {
             };
         }
 
+        @Override
         public void takeSnapshot(long index, Consumer<Object> chunks) {
             chunks.accept(new TreeMap<>(values));
         }
 
+        @Override
         public void installSnapshot(long index, List<Object> chunks) {
             values.clear();
             values.putAll((Map<?, ?>) chunks.get(0));
         }
 
+        @Override
         public Object getNewTermOperation() {
             return "nothing";
         }
@@ -238,6 +247,7 @@ public class Server {
         static final Map<String, Long> HEARD = new ConcurrentHashMap<>();
         final Map<String, BlockingQueue<String>> queues = new HashMap<>();
 
+        @Override
         public void send(RaftEndpoint target, RaftMessage message) {
             JsonObject json = JSON.toJsonTree(message).getAsJsonObject();
             String model = message.getClass().getSimpleName();
@@ -246,6 +256,7 @@ public class Server {
             queues.computeIfAbsent(((Member) target).name, Network::startSender).offer(json + "\n");
         }
 
+        @Override
         public boolean isReachable(RaftEndpoint target) {
             return true;
         }
@@ -262,10 +273,10 @@ public class Server {
                     String line = queue.take();
                     try (Socket socket = connect(PORTS.get(name) + 100)) {
                         HEARD.put(name, System.nanoTime());
-                        socket.getOutputStream().write(line.getBytes());
+                        socket.getOutputStream().write(line.getBytes(UTF_8));
                         // Reconnects to a silent node: TCP recovers slowly from a partition.
                         while (System.nanoTime() - HEARD.get(name) < SILENCE_NANOS) {
-                            socket.getOutputStream().write(queue.take().getBytes());
+                            socket.getOutputStream().write(queue.take().getBytes(UTF_8));
                         }
                     }
                 } catch (IOException | InterruptedException e) {
@@ -319,36 +330,44 @@ public class Server {
     }
 
     record Format<T>(Class<T> type) implements RaftStoreSerializer.Serializer<T> {
+        @Override
         public byte[] serialize(T value) {
-            return JSON.toJson(value).getBytes();
+            return JSON.toJson(value).getBytes(UTF_8);
         }
 
+        @Override
         public T deserialize(byte[] bytes) {
-            return JSON.fromJson(new String(bytes), type);
+            return JSON.fromJson(new String(bytes, UTF_8), type);
         }
     }
 
     static class Formats implements RaftStoreSerializer {
+        @Override
         public Serializer<RaftGroupMembersView> raftGroupMembersViewSerializer() {
             return new Format<>(RaftGroupMembersView.class);
         }
 
+        @Override
         public Serializer<RaftEndpoint> raftEndpointSerializer() {
             return new Format<>(RaftEndpoint.class);
         }
 
+        @Override
         public Serializer<LogEntry> logEntrySerializer() {
             return new Format<>(LogEntry.class);
         }
 
+        @Override
         public Serializer<SnapshotChunk> snapshotChunkSerializer() {
             return new Format<>(SnapshotChunk.class);
         }
 
+        @Override
         public Serializer<RaftEndpointPersistentState> raftEndpointPersistentStateSerializer() {
             throw new UnsupportedOperationException("the SQLite store keeps this in columns");
         }
 
+        @Override
         public Serializer<RaftTermPersistentState> raftTermPersistentState() {
             throw new UnsupportedOperationException("the SQLite store keeps this in columns");
         }

@@ -1,5 +1,6 @@
-import java.util.List;
 import raftlab.*;
+
+import java.util.List;
 
 public class Client {
     public static void main(String[] args) {
@@ -12,7 +13,9 @@ public class Client {
                 .addMember((node, other) -> ask(node, "add", other.name()))
                 .removeMember((node, other) -> ask(node, "remove", other.name()))
                 .transferLeader((node, other) -> ask(node, "transfer", other.name()))
-                .rejoinsEmpty().rejoinsRunning().serve();
+                .rejoinsEmpty()
+                .rejoinsRunning()
+                .serve();
     }
 
     static String ask(Node node, String... words) throws Exception {

@@ -1,12 +1,6 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import java.io.*;
-import java.net.*;
-import java.nio.channels.FileChannel;
-import java.nio.file.*;
-import java.util.*;
-import java.util.concurrent.CompletableFuture;
-import java.util.zip.*;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.*;
@@ -16,6 +10,14 @@ import org.apache.ratis.server.storage.*;
 import org.apache.ratis.statemachine.*;
 import org.apache.ratis.statemachine.impl.*;
 import org.apache.ratis.util.*;
+
+import java.io.*;
+import java.net.*;
+import java.nio.channels.FileChannel;
+import java.nio.file.*;
+import java.util.*;
+import java.util.concurrent.CompletableFuture;
+import java.util.zip.*;
 
 /**
  * A key-value store on Apache Ratis. It answers each line of a client with one line.
@@ -36,24 +38,27 @@ public class Server {
 
     public static void main(String[] args) throws Exception {
         for (String peer : Arrays.copyOfRange(args, 3, args.length)) {
-            String[] parts = peer.split("=");
+            String[] parts = peer.split("=", -1);
             peers.put(parts[0], RaftPeer.newBuilder().setId(parts[0]).setAddress(parts[1]).build());
         }
         RaftPeer self = peers.get(args[0]);
         Path data = Path.of(args[2]);
         // A node that joins starts without members, and learns them from the leader.
         boolean joins = Files.exists(data.resolve(".joins"));
-        server = RaftServer.newBuilder()
-                .setServerId(self.getId())
-                .setGroup(RaftGroup.valueOf(GROUP, joins ? List.of() : peers.values()))
-                .setProperties(settings(self, data))
-                .setOption(RaftStorage.StartupOption.RECOVER)
-                .setStateMachine(new Store())
-                .build();
+        server =
+                RaftServer.newBuilder()
+                        .setServerId(self.getId())
+                        .setGroup(RaftGroup.valueOf(GROUP, joins ? List.of() : peers.values()))
+                        .setProperties(settings(self, data))
+                        .setOption(RaftStorage.StartupOption.RECOVER)
+                        .setStateMachine(new Store())
+                        .build();
         try (var listener = new ServerSocket()) {
             server.start();
             division = server.getDivision(GROUP);
-            listener.bind(new InetSocketAddress("127.0.0.1", Integer.parseInt(args[1])));
+            listener.bind(
+                    new InetSocketAddress(
+                            InetAddress.getLoopbackAddress(), Integer.parseInt(args[1])));
             while (true) {
                 Socket socket = listener.accept();
                 new Thread(() -> serve(socket)).start();
@@ -66,24 +71,26 @@ public class Server {
 
     static RaftProperties settings(RaftPeer self, Path data) throws IOException {
         var values = new Properties();
-        values.load(new StringReader("""
-                raft.server.rpc.timeout.min = 300ms
-                raft.server.rpc.timeout.max = 600ms
-                raft.server.rpc.first-election.timeout.min = 300ms
-                raft.server.rpc.first-election.timeout.max = 600ms
-                raft.server.leaderelection.leader.step-down.wait-time = 1s
-                raft.server.snapshot.auto.trigger.enabled = true
-                raft.server.snapshot.auto.trigger.threshold = 100
-                raft.server.snapshot.retention.file.num = 2
-                raft.server.log.purge.upto.snapshot.index = true
-                raft.server.log.purge.gap = 1
-                raft.server.log.segment.size.max = 8KB
-                raft.server.log.preallocated.size = 8KB
-                raft.grpc.server.host = 127.0.0.1
-                raft.netty.server.host = 127.0.0.1
-                """));
-        values.put("raft.grpc.server.port", self.getAddress().split(":")[1]);
-        values.put("raft.netty.server.port", self.getAddress().split(":")[1]);
+        values.load(
+                new StringReader(
+                        """
+                        raft.server.rpc.timeout.min = 300ms
+                        raft.server.rpc.timeout.max = 600ms
+                        raft.server.rpc.first-election.timeout.min = 300ms
+                        raft.server.rpc.first-election.timeout.max = 600ms
+                        raft.server.leaderelection.leader.step-down.wait-time = 1s
+                        raft.server.snapshot.auto.trigger.enabled = true
+                        raft.server.snapshot.auto.trigger.threshold = 100
+                        raft.server.snapshot.retention.file.num = 2
+                        raft.server.log.purge.upto.snapshot.index = true
+                        raft.server.log.purge.gap = 1
+                        raft.server.log.segment.size.max = 8KB
+                        raft.server.log.preallocated.size = 8KB
+                        raft.grpc.server.host = 127.0.0.1
+                        raft.netty.server.host = 127.0.0.1
+                        """));
+        values.put("raft.grpc.server.port", self.getAddress().split(":", -1)[1]);
+        values.put("raft.netty.server.port", self.getAddress().split(":", -1)[1]);
         values.put("raft.rpc.type", System.getenv().getOrDefault("RPC", "GRPC"));
         values.put("raft.server.storage.dir", data.resolve("ratis").toString());
         values.put("raft.server.read.option", READS.equals("default") ? "DEFAULT" : "LINEARIZABLE");
@@ -96,7 +103,7 @@ public class Server {
 
     static void serve(Socket socket) {
         try (socket) {
-            var in = new BufferedReader(new InputStreamReader(socket.getInputStream()));
+            var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             for (String line; (line = in.readLine()) != null; ) {
                 String answer;
                 try {
@@ -104,7 +111,7 @@ public class Server {
                 } catch (IOException | RuntimeException e) {
                     answer = "error " + e.toString().replace('\n', ' ');
                 }
-                socket.getOutputStream().write((answer + "\n").getBytes());
+                socket.getOutputStream().write((answer + "\n").getBytes(UTF_8));
             }
         } catch (IOException e) {
             // The client has closed the connection.
@@ -112,20 +119,23 @@ public class Server {
     }
 
     static String answer(String line) throws IOException {
-        String[] words = line.split(" ");
+        String[] words = line.split(" ", -1);
         DivisionInfo info = division.getInfo();
         var members = new ArrayList<>(division.getRaftConf().getCurrentPeers());
         if (words[0].equals("status")) {
-            return "{\"role\":\"%s\",\"term\":%d}".formatted(info.getCurrentRole(), info.getCurrentTerm());
+            return "{\"role\":\"%s\",\"term\":%d}"
+                    .formatted(info.getCurrentRole(), info.getCurrentTerm());
         } else if (words[0].equals("read") && !READS.equals("log")) {
             return submit(line, RaftClientRequest.readRequestType());
         } else if (!info.isLeader()) {
-            // Only this refusal is certain. Ratis also sends NotLeaderException for appended entries.
+            // Only this refusal is certain. Ratis also sends NotLeaderException for appended
+            // entries.
             return "not leader";
         }
         switch (words[0]) {
             case "members":
-                return String.join(" ", members.stream().map(peer -> peer.getId().toString()).toList());
+                return String.join(
+                        " ", members.stream().map(peer -> peer.getId().toString()).toList());
             case "add", "remove":
                 members.remove(peers.get(words[1]));
                 if (words[0].equals("add")) {
@@ -141,10 +151,13 @@ public class Server {
 
     static String setMembers(List<RaftPeer> members) throws IOException {
         try {
-            return text(server.setConfiguration(new SetConfigurationRequest(
-                    ClientId.randomId(), server.getId(), GROUP, 1, members)));
+            return text(
+                    server.setConfiguration(
+                            new SetConfigurationRequest(
+                                    ClientId.randomId(), server.getId(), GROUP, 1, members)));
         } catch (IllegalStateException e) {
-            // A leader that was elected during a removal cannot add that node again. The next one can.
+            // A leader that was elected during a removal cannot add that node again. The next one
+            // can.
             e.printStackTrace();
             transfer(null);
             throw e;
@@ -153,18 +166,22 @@ public class Server {
 
     /** Without a successor, the leader only steps down. */
     static String transfer(RaftPeerId successor) throws IOException {
-        return text(server.transferLeadership(new TransferLeadershipRequest(
-                ClientId.randomId(), server.getId(), GROUP, 1, successor, 2000)));
+        return text(
+                server.transferLeadership(
+                        new TransferLeadershipRequest(
+                                ClientId.randomId(), server.getId(), GROUP, 1, successor, 2000)));
     }
 
     static String submit(String line, RaftClientRequest.Type type) throws IOException {
-        return text(server.submitClientRequest(RaftClientRequest.newBuilder()
-                .setClientId(ClientId.randomId())
-                .setServerId(server.getId())
-                .setGroupId(GROUP)
-                .setMessage(Message.valueOf(line))
-                .setType(type)
-                .build()));
+        return text(
+                server.submitClientRequest(
+                        RaftClientRequest.newBuilder()
+                                .setClientId(ClientId.randomId())
+                                .setServerId(server.getId())
+                                .setGroupId(GROUP)
+                                .setMessage(Message.valueOf(line))
+                                .setType(type)
+                                .build()));
     }
 
     static String text(RaftClientReply reply) throws IOException {
@@ -180,7 +197,7 @@ public class Server {
         final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
         synchronized CompletableFuture<Message> run(String line) {
-            String[] words = line.split(" ");
+            String[] words = line.split(" ", -1);
             String old = values.getProperty(words[1], "");
             if (words[0].equals("read")) {
                 return completedFuture(Message.valueOf(old));
@@ -198,7 +215,8 @@ public class Server {
         }
 
         @Override
-        public synchronized CompletableFuture<Message> applyTransaction(TransactionContext context) {
+        public synchronized CompletableFuture<Message> applyTransaction(
+                TransactionContext context) {
             var entry = context.getLogEntry();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             return run(entry.getStateMachineLogEntry().getLogData().toStringUtf8());
@@ -217,7 +235,8 @@ public class Server {
         }
 
         @Override
-        public void initialize(RaftServer server, RaftGroupId group, RaftStorage files) throws IOException {
+        public void initialize(RaftServer server, RaftGroupId group, RaftStorage files)
+                throws IOException {
             super.initialize(server, group, files);
             storage.init(files);
             reinitialize();
@@ -225,7 +244,8 @@ public class Server {
 
         @Override
         public synchronized void pause() {
-            if (getLifeCycle().compareAndTransition(LifeCycle.State.RUNNING, LifeCycle.State.PAUSING)) {
+            if (getLifeCycle()
+                    .compareAndTransition(LifeCycle.State.RUNNING, LifeCycle.State.PAUSING)) {
                 getLifeCycle().transition(LifeCycle.State.PAUSED);
             }
         }
@@ -235,7 +255,8 @@ public class Server {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
             if (snapshot != null) {
-                try (var in = new GZIPInputStream(Files.newInputStream(snapshot.getFile().getPath()))) {
+                try (var in =
+                        new GZIPInputStream(Files.newInputStream(snapshot.getFile().getPath()))) {
                     values.clear();
                     values.load(in);
                 }

@@ -1,6 +1,7 @@
+import raftlab.*;
+
 import java.io.IOException;
 import java.util.List;
-import raftlab.*;
 
 public class Client {
     static String ask(Node node, String line) throws IOException {
@@ -11,7 +12,8 @@ public class Client {
     }
 
     public static void main(String[] args) {
-        new RaftLab().read((node, key) -> ask(node, "read " + key))
+        new RaftLab()
+                .read((node, key) -> ask(node, "read " + key))
                 .write((node, key, value) -> ask(node, "write " + key + " " + value))
                 .cas((n, k, old, v) -> ask(n, "cas " + k + " " + old + " " + v).equals("true"))
                 .status(node -> ask(node, "status"))
@@ -19,6 +21,8 @@ public class Client {
                 .addMember((node, other) -> ask(node, "add " + other.name()))
                 .removeMember((node, other) -> ask(node, "remove " + other.name()))
                 .transferLeader((node, other) -> ask(node, "transfer " + other.name()))
-                .rejoinsEmpty().rejoinsRunning().serve();
+                .rejoinsEmpty()
+                .rejoinsRunning()
+                .serve();
     }
 }

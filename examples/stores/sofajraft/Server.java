@@ -22,6 +22,7 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.Describer;
+
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.FileInputStream;
@@ -65,8 +66,9 @@ public class Server extends StateMachineAdapter {
     public static void main(String[] args) {
         try {
             var server = new Server();
-            for (String peer : args[3].split(",")) {
-                server.peers.put(peer.split("=")[0], JRaftUtils.getPeerId(peer.split("=")[1]));
+            for (String peer : args[3].split(",", -1)) {
+                server.peers.put(
+                        peer.split("=", -1)[0], JRaftUtils.getPeerId(peer.split("=", -1)[1]));
             }
             server.start(args[0], args[2]);
             server.listen(Integer.parseInt(args[1]));
@@ -117,7 +119,7 @@ public class Server extends StateMachineAdapter {
     }
 
     private String answer(String line) {
-        String[] words = line.split(" ");
+        String[] words = line.split(" ", -1);
         PeerId other = peers.get(words[words.length - 1]);
         // The admin service asks this node for the leader, and sends its request there.
         var via = new Configuration(List.of(node.getNodeId().getPeerId()));
@@ -139,12 +141,16 @@ public class Server extends StateMachineAdapter {
     }
 
     private String read(Supplier<String> state) {
-        await(done -> node.readIndex(new byte[0], new ReadIndexClosure() {
-            @Override
-            public void run(Status status, long index, byte[] context) {
-                done.run(status);
-            }
-        }));
+        await(
+                done ->
+                        node.readIndex(
+                                new byte[0],
+                                new ReadIndexClosure() {
+                                    @Override
+                                    public void run(Status status, long index, byte[] context) {
+                                        done.run(status);
+                                    }
+                                }));
         return state.get();
     }
 
@@ -158,11 +164,12 @@ public class Server extends StateMachineAdapter {
         node.describe(new Describer.DefaultPrinter(new PrintWriter(text)));
         Matcher state = STATE.matcher(text.toString());
         state.find();
-        String role = switch (state.group(1)) {
-            case "LEADER", "TRANSFERRING" -> "leader";
-            case "CANDIDATE" -> "candidate";
-            default -> "follower";
-        };
+        String role =
+                switch (state.group(1)) {
+                    case "LEADER", "TRANSFERRING" -> "leader";
+                    case "CANDIDATE" -> "candidate";
+                    default -> "follower";
+                };
         return "{\"role\":\"" + role + "\",\"term\":" + state.group(2) + "}";
     }
 
@@ -194,12 +201,12 @@ public class Server extends StateMachineAdapter {
     @Override
     public void onApply(Iterator entries) {
         for (; entries.hasNext(); entries.next()) {
-            String[] words = UTF_8.decode(entries.getData().duplicate()).toString().split(" ");
+            String[] words = UTF_8.decode(entries.getData().duplicate()).toString().split(" ", -1);
             boolean applied = true;
             switch (words[0]) {
                 case "write" -> values.put(words[1], words[2]);
                 case "cas" -> applied = values.replace(words[1], words[2], words[3]);
-                default -> { }
+                default -> {}
             }
             if (entries.done() instanceof Outcome outcome) {
                 outcome.complete(String.valueOf(applied));

@@ -1,7 +1,6 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -9,31 +8,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import raft.testing.NeedsPrograms;
+
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A table of names lets the lab judge a program that reports nothing about itself. */
 @Tag("nightly")
 @Timeout(1800)
+@NeedsPrograms("node")
 final class NamesTest {
-    private static final Path QUORUM =
-            CommandRun.HOME.resolveSibling("shared/findings/virtual/quorum.js");
-    private static final String NAMES =
-            """
-            term = epoch
-            preVote = poll, poll_r
-            lastLogIndex = top
-            lastLogTerm = topEpoch
-            voteGranted = yes
-            prevLogIndex = after
-            prevLogTerm = afterEpoch
-            entries = items
-            entryTerm = e
-            leaderCommit = firm
-            matchIndex = has
-            installSnapshot = image
-            """;
+    private static final Path QUORUM = CommandRun.HOME.resolve("examples/quorum/quorum.js");
 
     @TempDir private Path folder;
 
@@ -46,13 +31,8 @@ final class NamesTest {
     })
     void aMistakeIsFoundFromTheMessagesAlone(String bug, int count, int status, String words)
             throws IOException {
-        assumeTrue(Files.exists(QUORUM), "no shared data at " + QUORUM);
-        Files.writeString(folder.resolve("raft.names"), NAMES);
-        String bin =
-                "node "
-                        + Files.copy(QUORUM, folder.resolve("quorum.js"))
-                        + " report=none bug="
-                        + bug;
+
+        String bin = "node " + QUORUM + " report=none bug=" + bug;
 
         Commands.Ended search =
                 new Commands(folder.resolve("runs"))

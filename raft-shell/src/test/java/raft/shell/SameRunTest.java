@@ -1,7 +1,6 @@
 package raft.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,6 @@ import raft.testing.NeedsPrograms;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,15 +27,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** A replay is the same run as its original, or the lab says that it is not. */
 @Timeout(300)
 @NeedsPrograms("python3")
 final class SameRunTest {
     private static final Path RAFT = CommandRun.HOME.resolve("examples/raft.py");
-    private static final Path QUORUM =
-            CommandRun.HOME.resolveSibling("shared/findings/virtual/quorum.js");
+    private static final Path QUORUM = CommandRun.HOME.resolve("examples/quorum/quorum.js");
     private static final String OTHER_RUN = "This replay is not the original run";
     private static final String STORY = "First wrong step: ";
 
@@ -61,13 +57,10 @@ final class SameRunTest {
         "bug=C1, 24, 33",
         "bug=C9, 1, 10"
     })
+    @NeedsPrograms("node")
     void searchWhyAndShellHaveTheSameDigestForARaftWithSnapshots(
             String variant, long first, long last) throws Exception {
-        assumeTrue(Files.exists(QUORUM), "no shared data at " + QUORUM);
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "node"))),
-                "no Node.js; run 'apt-get install nodejs'");
+
         for (long seed = first; seed <= last; seed++) {
             assertSameDigest("node " + QUORUM + " " + variant, seed, 5);
         }

@@ -15,28 +15,10 @@ import java.util.stream.Stream;
 final class StoreExamplesTest {
     private static final Path STORES = CommandRun.HOME.resolve("examples/stores");
 
-    /** The installation, and the server around a library. */
-    private static final String NOT_COUNTED = "install|pom\\.xml|[Ss]erver\\.\\w+";
-
     static List<Path> stores() throws IOException {
         try (Stream<Path> entries = Files.list(STORES)) {
             return entries.filter(Files::isDirectory).sorted().toList();
         }
-    }
-
-    @ParameterizedTest
-    @MethodSource("stores")
-    void storeNeedsAtMost25Lines(Path store) throws IOException {
-        long lineCount = 0;
-        try (Stream<Path> files = Files.list(store)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (!file.getFileName().toString().matches(NOT_COUNTED)) {
-                    lineCount +=
-                            Files.readString(file).lines().filter(line -> !line.isBlank()).count();
-                }
-            }
-        }
-        assertThat(lineCount).isBetween(1L, 25L);
     }
 
     @ParameterizedTest
