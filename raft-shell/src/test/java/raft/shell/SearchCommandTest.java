@@ -9,13 +9,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.faults.FaultPlan;
+import raft.harness.files.FileTools;
 import raft.harness.netns.Namespaces;
 import raft.harness.plan.PlanFile;
 import raft.testing.NeedsPrograms;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -71,11 +76,14 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
     private Commands.Ended search(String node, String options, String... more) throws IOException {
         Path project = Files.createDirectories(folder.resolve("project"));
         Files.writeString(project.resolve("node.py"), node);
-        Files.copy(SOCKETS.resolve("raft.names"), project.resolve("raft.names"));
+        Files.copy(
+                SOCKETS.resolve("raft.names"),
+                project.resolve("raft.names"),
+                StandardCopyOption.REPLACE_EXISTING);
         return new Commands(folder.resolve("runs"))
                 .run(
                         Stream.of(
-                                        ("sim run --port {8000+index} " + options).split(" "),
+                                        ("search --port {8000+index} " + options).split(" "),
                                         new String[] {"--workdir", project.toString()},
                                         new String[] {"--run", "python3 node.py {index} {count}"},
                                         more)
@@ -100,9 +108,13 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
                 searchExample("", "", "--count 2 --nodes 3 --time-limit 5s --jobs 1");
         assertThat(search.status()).as("%s", search).isZero();
         assertThat(search.out())
-                .containsIgnoringWhitespaces("checked one leader per term", "in 2 storms");
+                .containsIgnoringWhitespaces(
+                        "checked one leader per term",
+                        "in 2 storms",
+                        "Needs remove_member in the client");
         FaultPlan played =
                 PlanFile.read(folder.resolve("runs/latest/plan.json"), List.of("n1", "n2", "n3"));
+        assertThat(folder.resolve("runs/latest/results.json")).content().contains("new-leader");
         assertThat(played.faults()).hasSizeGreaterThan(2);
         assertThat(folder.resolve("runs/latest/results.json"))
                 .content()
@@ -120,11 +132,24 @@ ThreadingHTTPServer(("127.0.0.1", 8000 + me), Handler).serve_forever()
     @Test
     @Tag("nightly")
     void nodesThatNeedMuchOfTheProcessorGetSlowerClocks() throws IOException {
-        Commands.Ended search =
-                searchExample(
-                        "raft.tick()", "raft.tick(), sum(range(600_000))", "--count 6 --nodes 5");
+        double usual = meanClockSpeed("raft.tick()");
 
+        assertThat(meanClockSpeed("raft.tick(), sum(range(600_000))")).isLessThan(usual);
+    }
+
+    /** Returns the nodes' seconds for each true second of a valid search. */
+    private double meanClockSpeed(String tick) throws IOException {
+        FileTools.deleteTree(folder.resolve("runs"));
+        Commands.Ended search = searchExample("raft.tick()", tick, "--count 2 --nodes 5 --jobs 1");
         assertThat(search.status()).as("%s", search).isZero();
+        try (Stream<Path> searches = Files.list(folder.resolve("runs/sim-seeds"))) {
+            JsonNode saved =
+                    JsonMapper.shared()
+                            .readTree(searches.toList().getFirst().resolve("campaign.json"));
+            return saved.path("simulatedSeconds").asDouble()
+                    / (saved.path("clusterSeconds").asDouble()
+                            - saved.path("startSeconds").asDouble());
+        }
     }
 
     @Test

@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * of its own. Thread-safe.
  */
 final class ProcessPool {
-    private static final long IDLE_SECONDS = 2;
+    /** The fifth node must outlast several runs of smaller clusters. */
+    private static final long IDLE_SECONDS = 6;
 
     private final Program program;
     private final boolean watchesDisk;

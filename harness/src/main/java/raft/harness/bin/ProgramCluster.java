@@ -102,6 +102,7 @@ abstract class ProgramCluster implements Cluster, Inspection, SelfChecking, Over
                         settings.abilities().disk(),
                         Names.find(settings.program().folders()),
                         this::elected);
+        observer.setRecorded(settings.isRecorded());
         this.clients = new ClientRequests(this, messages);
         this.network = new ProgramNetwork(this, clients, messages);
     }

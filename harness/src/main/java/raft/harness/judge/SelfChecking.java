@@ -1,6 +1,5 @@
 package raft.harness.judge;
 
-
 import java.util.List;
 
 /** A cluster that can see the state of its nodes and checks rules across them after every step. */

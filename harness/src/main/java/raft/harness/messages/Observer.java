@@ -43,6 +43,7 @@ public final class Observer {
     private final HardRequests hardRequests;
     private final AppliedStates appliedStates;
 
+    private boolean isRecorded = true;
     private long writtenCount;
     private long electionCount;
 
@@ -71,12 +72,18 @@ public final class Observer {
         this.traffic = new Traffic(nodes.size());
     }
 
+    /** Saves the time for {@link #gists} in a run that records nothing. */
+    public void setRecorded(boolean is) {
+        isRecorded = is;
+    }
+
     // ---- What happens ----
 
     /** Reads a message between nodes when it is sent. */
     public void check(ObservedNode from, ObservedNode to, Message message, long millis) {
         if (!from.equals(to)) {
             Said said = new Said(from, to, message, millis);
+            said.isRecorded = isRecorded;
             underway.put(message, said);
             raftMessages.sent(said);
         }

@@ -135,7 +135,9 @@ public final class RaftMessages {
                 if (rpc.cues.contains(Cue.NEW_LEADER)) {
                     constellations.elected(rpc.from, check.reigns.voters);
                 }
-                said.gists.add(gists.of(rpc, check));
+                if (said.isRecorded) {
+                    said.gists.add(gists.of(rpc, check));
+                }
             }
         }
     }

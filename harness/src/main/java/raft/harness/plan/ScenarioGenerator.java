@@ -1,5 +1,6 @@
 package raft.harness.plan;
 
+import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
 import raft.harness.plan.episodes.ClusterCapabilities;
@@ -10,6 +11,7 @@ import raft.harness.plan.episodes.StormPlanner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Turns a seed into a storm in virtual time, with its cluster and its load. Most seeds mix episodes
@@ -24,10 +26,18 @@ public record ScenarioGenerator(
     /** A prime, so that each shard of a search gets busy runs. */
     private static final int BUSY_PERIOD = 5;
 
-    private static final int BUSY_RATE = 80;
+    /** Most bugs show in cheap runs, so the first seeds have half as many busy ones. */
+    private static final int QUICK_SEEDS = 50;
 
+    private static final int BUSY_RATE = 60;
+
+    /** Snapshots get two turns, because other runs have too few writes for them. */
     private static final List<Episode> BUSY =
-            Episodes.ALL.stream().filter(one -> one.needs().isBusy()).toList();
+            Stream.concat(
+                            Episodes.ALL.stream(),
+                            Episodes.ALL.stream().filter(ScenarioGenerator::needsSnapshots))
+                    .filter(one -> one.needs().isBusy())
+                    .toList();
 
     private static final List<String> REGISTERS =
             List.of(
@@ -43,17 +53,20 @@ public record ScenarioGenerator(
     private static final Duration BUSY_TIMEOUT = Duration.ofMillis(1_500);
 
     public Scenario scenario(long seed) {
-        Episode busy = BUSY.get(Math.floorMod(seed / BUSY_PERIOD, BUSY.size()));
+        int turn = Math.floorMod(seed, BUSY_PERIOD);
+        boolean isBusy = turn == 3 || (turn == 0 && seed > QUICK_SEEDS);
+        Episode busy = BUSY.get(Math.floorMod(seed / BUSY_PERIOD + turn - 3, BUSY.size()));
         int size = nodeCount == 0 ? busy.needs().nodesMin() : nodeCount;
-        if (Math.floorMod(seed, BUSY_PERIOD) == 3
-                && busy.needs().areMetBy(cluster(SimOptions.defaults(seed, size)))) {
+        if (isBusy && busy.needs().areMetBy(cluster(SimOptions.defaults(seed, size)))) {
             return repeating(busy, SimOptions.defaults(seed, size));
         }
         SimOptions options =
                 SimOptions.swarm(seed)
                         .withNodes(nodeCount == 0 ? StormPlanner.size(seed) : nodeCount);
         long rate =
-                StormPlanner.requestsPerElection(seed) * 1_000L / FaultPlan.USUAL_ELECTION_MILLIS;
+                StormPlanner.requestsPerElection(seed + 1)
+                        * 1_000L
+                        / FaultPlan.USUAL_ELECTION_MILLIS;
         String registers =
                 REGISTERS.get(
                         Keyed.below(
@@ -87,5 +100,9 @@ public record ScenarioGenerator(
     private Scenario of(SimOptions options, FaultPlan plan, Load load) {
         return new Scenario(options, plan, runMillis * 1_000_000, load.rate(), load.clients())
                 .with(workload.equals(Scenario.REGISTER) ? load : load.with(workload));
+    }
+
+    private static boolean needsSnapshots(Episode episode) {
+        return episode.goal().needs().contains(CoverageGoal.Need.SNAPSHOTS);
     }
 }

@@ -34,7 +34,7 @@ final class ProgramTestOptions {
             converter = DurationOption.class,
             description =
                     "with --bin or --run: first search as 'raft search' does for this long, and"
-                        + " show a run that fails")
+                            + " show a run that fails")
     @Nullable Duration search;
 
     /**

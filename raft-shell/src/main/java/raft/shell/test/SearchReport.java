@@ -155,7 +155,7 @@ final class SearchReport {
         if (result.lacksSituations()) {
             out.println(
                     "some situations never occurred, although this many seeds should reach all of"
-                        + " them");
+                            + " them");
         }
         if (!result.missing().isEmpty()) {
             out.println(ShardFolders.words(result.missing()));

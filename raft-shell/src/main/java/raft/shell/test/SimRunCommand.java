@@ -216,7 +216,7 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         require(
                 subject.isVirtual() || shards.image == null,
                 "fast clocks need nodes on this machine; leave --image out, or use './raft test"
-                    + " --test-count'");
+                        + " --test-count'");
         SearchOptions options = SearchConsole.options(subject, root);
         options.nodes = nodes;
         options.workload = workload == null ? null : ProgramOptions.ownName(workload);

@@ -8,12 +8,16 @@ import raft.harness.faults.Target;
 final class DeafLeader extends Episode {
 
     DeafLeader() {
-        super(CoverageGoal.LONG_BACKLOG, Requirements.LEADER.with(FaultKind.PARTITION_LEADER_DEAF));
+        super(
+                CoverageGoal.LONG_BACKLOG,
+                Requirements.LEADER
+                        .with(FaultKind.PARTITION_LEADER_DEAF)
+                        .busy(Requirements.FEW_WRITES_PER_KEY));
     }
 
     @Override
     void write(PlanBuilder plan) {
         plan.fault(FaultKind.PARTITION_LEADER_DEAF, Target.LEADER, plan.between(0.7, 5.5));
-        Moves.chase(plan, plan.oneOf(0, 1));
+        Moves.chase(plan, plan.oneOf(0, 0, 1));
     }
 }

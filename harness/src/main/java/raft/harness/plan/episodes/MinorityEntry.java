@@ -2,7 +2,6 @@ package raft.harness.plan.episodes;
 
 import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Cue;
-import raft.harness.faults.Target;
 
 /** A leader is cut off while an entry has reached only a minority. */
 final class MinorityEntry extends Episode {
@@ -14,7 +13,7 @@ final class MinorityEntry extends Episode {
     @Override
     void write(PlanBuilder plan) {
         plan.hear(Cue.ENTRIES);
-        plan.join(plan.add(Moves.cut(plan), Target.SENDER, 0, PlanBuilder.ELECTED));
+        Moves.depose(plan, Moves.cut(plan));
         Moves.chase(plan, plan.oneOf(0, 1, 2));
     }
 }

@@ -80,21 +80,25 @@ final class Moves {
 
     /** Hits the leader until it has a successor. */
     static void depose(PlanBuilder plan, FaultKind kind) {
-        plan.join(plan.add(kind, Target.LEADER, 0, PlanBuilder.ELECTED));
+        int fault = plan.add(kind, Target.LEADER, 0, PlanBuilder.ELECTED);
+        if (fault != 0) {
+            hurry(plan);
+        }
+        plan.join(fault);
     }
 
-    /**
-     * Deposes one leader after another. In some storms, a clock jumps to start each election at
-     * once.
-     */
+    /** In some storms, lets the next election begin at once, or after a few more requests. */
+    static void hurry(PlanBuilder plan) {
+        if (plan.hurries) {
+            plan.idle(plan.onceIn(2) ? 0 : plan.between(0, 0.3));
+            expireTimer(plan, plan.oneOf(Target.REJOINED_LAST, Target.NOT_LEADER));
+        }
+    }
+
+    /** Deposes one leader after another. Each returns when its successor is elected. */
     static void chase(PlanBuilder plan, int count) {
         for (int left = count; left > 0; left--) {
-            int deposed = plan.add(deposing(plan), Target.LEADER, 0, PlanBuilder.ELECTED);
-            if (plan.favourites.contains(FaultKind.CLOCK_JUMP_LEADER)) {
-                plan.idle(plan.onceIn(2) ? 0 : plan.between(0, 0.3));
-                expireTimer(plan, plan.oneOf(Target.REJOINED_LAST, Target.NOT_LEADER));
-            }
-            plan.join(deposed);
+            depose(plan, deposing(plan));
             if (left > 1 && plan.onceIn(3)) {
                 plan.hear(Cue.ENTRIES, Cue.ACKNOWLEDGEMENT, Cue.REJECTION, Cue.COMMIT);
             }
@@ -118,5 +122,20 @@ final class Moves {
     /** Cuts off the largest minority, until the others have taken a write. */
     static void bareMajority(PlanBuilder plan, Target without) {
         plan.fault(FaultKind.PARTITION_BARE_MAJORITY, without, 0);
+    }
+
+    /** Perhaps tests the durability and the liveness of a cluster that has not recovered yet. */
+    static void aftershock(PlanBuilder plan) {
+        if (plan.onceIn(3)) {
+            FaultKind kind =
+                    plan.pick(crash(plan), FaultKind.KILL_MAJORITY, FaultKind.DISK_LOST_WRITES);
+            plan.fault(kind, Target.ANY, 0);
+        }
+        if (plan.onceIn(3) && Requirements.LEADER.areMetBy(plan.cluster)) {
+            bareMajority(plan, plan.oneOf(Target.LEADER, Target.ANY));
+        }
+        if (!plan.onceIn(4)) {
+            plan.rest();
+        }
     }
 }

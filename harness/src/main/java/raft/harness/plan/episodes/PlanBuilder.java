@@ -34,6 +34,12 @@ final class PlanBuilder {
     /** {@link #pick} prefers these. */
     final Set<FaultKind> favourites;
 
+    /**
+     * Whether elections begin early, because a clock jumps. That saves time, and lets a former
+     * leader win.
+     */
+    boolean hurries;
+
     private final long electionMillis;
     private final List<PlannedFault> faults = new ArrayList<>();
 

@@ -23,7 +23,7 @@ final class SnapshotCatchUp extends Episode {
         plan.fault(Moves.absence(plan), Target.NOT_LEADER, plan.between(0.7, 2));
         plan.idle(plan.between(0.2, 0.9));
         if (plan.onceIn(2)) {
-            plan.fault(FaultKind.KILL_ONE, Target.REJOINED_LAST, 0);
+            plan.fault(Moves.crash(plan), Target.REJOINED_LAST, 0);
         }
         plan.end(copies);
         plan.idle(plan.between(0.2, 1.3));

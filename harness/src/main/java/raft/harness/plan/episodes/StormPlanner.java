@@ -43,6 +43,7 @@ public final class StormPlanner {
     public static FaultPlan swarm(long seed, ClusterCapabilities cluster, long runMillis) {
         PlanBuilder plan = new PlanBuilder(seed, cluster);
         plan.startMillis = plan.millis(plan.between(1.1, 2));
+        plan.hurries = cluster.faults().contains(FaultKind.CLOCK_JUMP_LEADER) && !plan.onceIn(3);
         double share = plan.between(0.4, 1);
         plan.favourites.removeIf(_ -> plan.random.nextDouble() >= share);
         return fill(plan, Episodes.weightedFor(cluster), runMillis, true);
@@ -74,21 +75,22 @@ public final class StormPlanner {
                 plan,
                 cluster.isPaced() ? Episodes.possibleOn(cluster) : Episodes.weightedFor(cluster),
                 runMillis,
-                false);
+                !cluster.isPaced());
     }
 
     /**
-     * @param skipsRests whether some episodes begin before the cluster has recovered
+     * @param isRough whether more faults may hit the state that an episode has left
      */
     private static FaultPlan fill(
-            PlanBuilder plan, List<Episode> episodes, long runMillis, boolean skipsRests) {
+            PlanBuilder plan, List<Episode> episodes, long runMillis, boolean isRough) {
         while (!plan.cluster.faults().isEmpty()) {
             episodes.get(plan.random.nextInt(episodes.size())).write(plan);
-            if (!skipsRests || !plan.onceIn(4)) {
+            if (isRough) {
+                Moves.aftershock(plan);
+            } else {
                 plan.rest();
             }
-            plan.startMillis +=
-                    plan.millis(plan.favourites.contains(FaultKind.CLOCK_JUMP_LEADER) ? 1 : 2);
+            plan.startMillis += plan.millis(plan.hurries ? 1 : 2);
             if (plan.startMillis >= runMillis) {
                 break;
             }

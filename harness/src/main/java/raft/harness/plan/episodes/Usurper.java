@@ -9,11 +9,17 @@ import raft.harness.faults.Trigger;
 final class Usurper extends Episode {
 
     Usurper() {
-        super(CoverageGoal.TWO_LEADERS, Requirements.LEADER);
+        super(CoverageGoal.TWO_LEADERS, Requirements.LEADER.busy("register:keys=2,repeat=on"));
     }
 
     @Override
     void write(PlanBuilder plan) {
+        // A late answer must not confirm a read that the old leader gets after its successor's
+        // write.
+        int late = plan.onceIn(2) ? plan.begin(FaultKind.PACKETS_LATE_IN, Target.LEADER) : 0;
+        if (late != 0) {
+            plan.idle(0.2);
+        }
         FaultKind kind =
                 plan.pick(
                         FaultKind.PARTITION_ONE,
@@ -21,7 +27,12 @@ final class Usurper extends Episode {
                         Moves.cut(plan),
                         FaultKind.PAUSE_ONE);
         int cut = plan.add(kind, Target.LEADER, plan.between(1.5, 3), Trigger.TIME);
+        Moves.hurry(plan);
         plan.await(new Trigger.After(PlanBuilder.WRITTEN, PlanBuilder.ELECTED));
+        if (late != 0) {
+            plan.end(late);
+            plan.idle(1);
+        }
         plan.end(cut);
         // The old leader may now hold a wrong state, which only its own clients can see.
         Moves.chase(plan, plan.oneOf(0, 1));

@@ -35,7 +35,7 @@ import java.util.function.ToDoubleFunction;
         mixinStandardHelpOptions = true,
         description =
                 "Install each store from packages, and run 'raft search' and 'test' on it for the"
-                    + " same time.",
+                        + " same time.",
         footer = {"Example: raft dev bench stores microraft --rounds 1"})
 final class StoresBench implements Callable<Integer> {
     private static final List<String> STORES =
