@@ -89,7 +89,7 @@ final class ProgramTestTest {
         assertThat(err.toString())
                 .startsWith("1 process of store.py, real time:")
                 .contains("need several nodes and are left out: partition");
-        assertThat(out.toString()).contains("VALID:").doesNotContain("sim run");
+        assertThat(out.toString()).contains("VALID:").doesNotContain("raft search");
         // Maelstrom numbers its nodes from 0.
         assertThat(folder.resolve("latest/nodes/n0/node.log")).exists();
     }
@@ -149,7 +149,7 @@ final class ProgramTestTest {
         assertThat(test("--bin", RAFT, "--replay", failure.toString()))
                 .as(out + "\n" + err)
                 .isZero();
-        assertThat(out.toString()).endsWith("Search more: ./raft sim run --bin " + RAFT + "\n");
+        assertThat(out.toString()).endsWith("Search more: ./raft search --bin " + RAFT + "\n");
     }
 
     /** Node n3 never takes an entry. Clients notice nothing, so only the course's rules fail. */

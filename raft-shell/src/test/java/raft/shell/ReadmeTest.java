@@ -33,7 +33,7 @@ final class ReadmeTest {
     private static final String STORE =
             "./raft test --bin examples/store.py --nodes 3 --time-limit 5s";
     private static final String RAFT = "./raft test --bin examples/raft.py --time-limit 10s";
-    private static final String SEARCH = "./raft sim run --bin examples/raft.py --count 100";
+    private static final String SEARCH = "./raft search --bin examples/raft.py --count 100";
     private static final String SOCKETS = "(cd examples/sockets && ../../raft test)";
 
     /** The first would run this test again, and the second needs Docker. */

@@ -36,7 +36,7 @@ final class SimRunTest {
         Commands.Ended why = commands.run("why");
         assertThat(why.status()).as(why.err()).isEqualTo(1);
         assertThat(why.out())
-                .startsWith("The newest violation is from 'sim run', seed ")
+                .startsWith("The newest violation is from 'raft search', seed ")
                 .contains("VIOLATION after ", "First wrong step");
         assertThat(why.out().lines().count()).isLessThan(60);
     }
@@ -80,6 +80,15 @@ final class SimRunTest {
                                 refusing("\"cas\",", 10).toString());
 
         assertThat(search.status()).as(search.out()).isZero();
+    }
+
+    @Test
+    void faultsThatTheSearchCannotUseAreRefused() {
+        for (String faults : List.of("resources", "none", "partitoin")) {
+            Commands.Ended search = new Commands(root).run("search", "--faults", faults);
+            assertThat(search.status()).as("%s", search).isEqualTo(254);
+            assertThat(search.err()).contains("'" + faults + "'");
+        }
     }
 
     /** Returns the example's Raft, which answers some kinds of request with an error. */

@@ -286,7 +286,7 @@ public record FaultChoice(List<Request> requests) {
     }
 
     /**
-     * Returns whether a search may use a kind. A family stands for all its kinds, and not for its
+     * Returns whether a search may use a kind. A family stands for all its kinds. A search plays no
      * recipes.
      */
     public boolean allows(FaultKind kind) {
@@ -295,7 +295,7 @@ public record FaultChoice(List<Request> requests) {
                         one ->
                                 one.isForFamily()
                                         ? one.label.equals(kind.family().label())
-                                        : one.allKinds().contains(kind));
+                                        : one.kinds.contains(kind));
     }
 
     /** All kinds that may be injected, including those in recipes. */

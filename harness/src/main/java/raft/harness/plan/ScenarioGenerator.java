@@ -64,9 +64,7 @@ public record ScenarioGenerator(
                 SimOptions.swarm(seed)
                         .withNodes(nodeCount == 0 ? StormPlanner.size(seed) : nodeCount);
         long rate =
-                StormPlanner.requestsPerElection(seed + 1)
-                        * 1_000L
-                        / FaultPlan.USUAL_ELECTION_MILLIS;
+                StormPlanner.requestsPerElection(seed) * 1_000L / FaultPlan.USUAL_ELECTION_MILLIS;
         String registers =
                 REGISTERS.get(
                         Keyed.below(

@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 
 import raft.harness.bin.ProgramRuns;
 import raft.harness.coverage.Coverage;
+import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
 import raft.harness.plan.Asked;
@@ -19,6 +20,7 @@ import raft.harness.workload.Workloads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +89,7 @@ public final class Search {
     public static SearchResult run(Subject subject, SearchOptions options, SearchListener listener)
             throws IOException, InterruptedException {
         CampaignFolder.Parameters parameters = parameters(subject, options);
+        tellUnusedFaults(subject, options, listener);
         List<SavedFailure> saved =
                 options.retries
                         ? SavedFailure.all(subject, options, parameters, listener)
@@ -134,6 +137,17 @@ public final class Search {
         } finally {
             // This removes only the empty folder of a search that could not begin.
             var _ = folder.path().toFile().delete();
+        }
+    }
+
+    private static void tellUnusedFaults(
+            Subject subject, SearchOptions options, SearchListener listener) {
+        Set<FaultKind> used = options.allowed(faults(subject));
+        for (var named :
+                FaultChoice.parse(Objects.requireNonNullElse(options.faults, "all")).requests()) {
+            if (named.insisted() && Collections.disjoint(named.kinds(), used)) {
+                listener.tell("the search cannot use " + named.label() + " faults on these nodes");
+            }
         }
     }
 

@@ -84,6 +84,7 @@ public final class SearchOptions {
     Set<FaultKind> allowed(Set<FaultKind> possible) {
         Set<FaultKind> kinds = Sets.newEnumSet(possible, FaultKind.class);
         kinds.removeIf(kind -> kind.restarts() && waived.contains(Promise.DURABILITY));
+        kinds.removeIf(kind -> kind.needsSeveralNodes() && nodes == 1);
         if (faults != null) {
             kinds.removeIf(Predicate.not(FaultChoice.parse(faults)::allows));
         }

@@ -145,7 +145,7 @@ final class SearchTest {
         assumeTrue(Namespaces.problem().isEmpty(), Namespaces.problem());
         TestSubjects.edited("sockets/raft.names", "", "", project);
         TestSubjects.edited(
-                "sockets/node.py", "message[\"last\"] >=", "True or message[\"last\"] >=", project);
+                "sockets/node.py", ">= [self.log[-1][\"term\"], len(self.log)]", ">= []", project);
         Subject subject = TestSubjects.sockets(project);
 
         SearchResult found = search(subject, _ -> {});

@@ -59,6 +59,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 
 /** {@code ./raft test}: one run, from parameters to verdict. */
 @Command(
@@ -277,8 +278,7 @@ public final class TestCommand
     private void runAll(TestRequest given, Stopping stop) throws IOException, InterruptedException {
         long firstSeed =
                 seed == null ? new SplittableRandom().nextLong(1, 1_000_000_000) : seed.number();
-        TestRequest request =
-                programs.search == null ? given : search(given, programs.search, firstSeed, stop);
+        TestRequest request = search(given, firstSeed, stop::isRequested);
         if (request == null) {
             return;
         }
@@ -307,9 +307,12 @@ public final class TestCommand
     }
 
     /** Returns the test that follows a search, or null if its finding has been printed instead. */
-    private @Nullable TestRequest search(
-            TestRequest request, Duration budget, long firstSeed, Stopping stop)
+    @Nullable TestRequest search(TestRequest request, long firstSeed, BooleanSupplier stopped)
             throws IOException, InterruptedException {
+        Duration budget = programs.search;
+        if (budget == null) {
+            return request;
+        }
         Subject subject = request.subject();
         subject.prepare(request.members());
         SearchOptions options = SearchConsole.options(subject, root());
@@ -329,7 +332,7 @@ public final class TestCommand
         try (var console =
                 new SearchConsole(
                         spec.commandLine(),
-                        stop::isRequested,
+                        stopped,
                         output != OutputForm.JSON && !subject.isVirtual())) {
             result = Search.run(subject, options, console);
         }

@@ -99,7 +99,7 @@ final class CommandLinesTest {
         CommandLine line = new CommandLine(command).setErr(new PrintWriter(Writer.nullWriter()));
         try {
             line.parseArgs(ShellWords.split(arguments).toArray(String[]::new));
-            OneTest test = command.plan(command.request(), SEED);
+            OneTest test = command.plan(command.search(command.request(), SEED, () -> false), SEED);
             ObjectNode json =
                     JsonMapper.shared()
                             .valueToTree(Parameters.ofTest(test.origin(), test.settings));
