@@ -31,7 +31,7 @@ final class MistakesTest {
     @ParameterizedTest
     @CsvSource({
         "U05, broken-rule, save",
-        "U08, invented-value, execute",
+        "U08, stale-read, execute",
         "P07, disagreement, append_entries",
         "P13, stall, append_entries_res",
         "P14, failed-write, receive"

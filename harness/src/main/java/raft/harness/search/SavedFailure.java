@@ -38,7 +38,7 @@ record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
         CAME_BACK("came back"),
         SUSPECTED("came back, but with fast clocks"),
         OTHER_FAILURE("now fails in another way"),
-        PASSED("did not come back"),
+        PASSED("did not come back this time"),
         UNCHECKED("could not be checked"),
         NO_TIME("got no time; raise --budget");
 

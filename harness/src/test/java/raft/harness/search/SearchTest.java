@@ -77,7 +77,7 @@ final class SearchTest {
 
         assertThat(search(withMajority(MAJORITY), options -> options.count = 1).failures())
                 .isEmpty();
-        assertThat(printed).singleElement().asString().endsWith(": did not come back");
+        assertThat(printed).singleElement().asString().endsWith(": did not come back this time");
     }
 
     @Test
