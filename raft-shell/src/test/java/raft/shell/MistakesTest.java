@@ -3,6 +3,7 @@ package raft.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /**
  * Tests that the search finds one mistake of each cause, and that the lab explains it truly, with
@@ -45,7 +47,6 @@ final class MistakesTest {
     @ParameterizedTest
     @CsvSource({
         "U01, broken-rule, request_vote_res",
-        "U12, stale-read, execute",
         "U13, stall, replicate",
         "U14, stall, request_vote",
         "H03, stall, append_entries",
@@ -60,7 +61,15 @@ final class MistakesTest {
         findAndExplain(id, kind, function);
     }
 
-    private void findAndExplain(String id, String kind, String function) throws IOException {
+    /** With restarts or partitions in its run, the explanation blames those instead. */
+    @Tag("nightly")
+    @Test
+    void aMistakeOfTheStateMachineIsExplainedInACalmRun() throws IOException {
+        findAndExplain("U12", "stale-read", "execute", "--faults=packets-delay");
+    }
+
+    private void findAndExplain(String id, String kind, String function, String... more)
+            throws IOException {
         JsonNode mistake =
                 JsonMapper.shared()
                         .readTree(
@@ -76,16 +85,13 @@ final class MistakesTest {
         Commands commands = new Commands(root);
         Commands.Ended search =
                 commands.run(
-                        "sim",
-                        "run",
-                        "--bin",
-                        bin,
-                        "--count",
-                        "200",
-                        "--jobs",
-                        "1",
-                        "--fail-fast",
-                        "--no-shrink");
+                        Stream.of(
+                                        "search --count 200 --jobs 1 --fail-fast --no-shrink --bin"
+                                                .split(" "),
+                                        new String[] {bin},
+                                        more)
+                                .flatMap(Stream::of)
+                                .toArray(String[]::new));
         assertThat(search.status()).as("%s", search).isOne();
 
         JsonNode told =

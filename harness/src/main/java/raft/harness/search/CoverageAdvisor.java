@@ -18,7 +18,7 @@ import java.util.Set;
 public record CoverageAdvisor(
         Subject subject, int nodeCount, Set<Promise> waived, GoalCounts counts) {
     private static final String VIRTUAL_TIME = "--bin in virtual time";
-    private static final String NAMES = "readable messages (raft.names)";
+    private static final String NAMES = "readable messages (docs/messages.md)";
 
     /** Returns what the goal needs, or "" if more runs may reach it. */
     public String needs(CoverageGoal goal) {

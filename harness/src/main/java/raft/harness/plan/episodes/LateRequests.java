@@ -14,7 +14,9 @@ final class LateRequests extends Episode {
     @Override
     void write(PlanBuilder plan) {
         FaultKind kind =
-                plan.onceIn(3) ? FaultKind.PACKETS_HOLD_LEADER : FaultKind.PACKETS_LATE_OUT;
+                plan.onceIn(3) && !plan.cluster.isPaced()
+                        ? FaultKind.PACKETS_HOLD_LEADER
+                        : FaultKind.PACKETS_LATE_OUT;
         int late = plan.begin(kind, Target.LEADER);
         plan.idle(plan.between(0.5, 1.5));
         Moves.chase(plan, plan.oneOf(0, 1));

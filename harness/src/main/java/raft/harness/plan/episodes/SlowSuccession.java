@@ -17,7 +17,7 @@ final class SlowSuccession extends Episode {
     SlowSuccession() {
         super(
                 CoverageGoal.READ_AT_NEW_LEADER,
-                Requirements.LEADER.with(FaultKind.PACKETS_DELAY_LEADER).busy(CAS_CHAINS));
+                Requirements.MESSAGES.with(FaultKind.PACKETS_DELAY_LEADER).busy(CAS_CHAINS));
     }
 
     @Override

@@ -14,7 +14,7 @@ final class SnapshotCatchUp extends Episode {
     SnapshotCatchUp() {
         super(
                 CoverageGoal.LEADS_AFTER_SNAPSHOT,
-                Requirements.LEADER.busy(Requirements.FEW_WRITES_PER_KEY));
+                Requirements.MESSAGES.busy(Requirements.FEW_WRITES_PER_KEY));
     }
 
     @Override

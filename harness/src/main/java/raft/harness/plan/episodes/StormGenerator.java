@@ -28,7 +28,6 @@ public final class StormGenerator {
     private static final int EPISODES = 18;
     private static final int FRUITFUL_MAX = 8;
     private static final int PLAIN_STORMS = 3;
-    private static final int BUSY_REQUESTS_PER_ELECTION = 14;
 
     /**
      * The episodes of one storm. Each is planned when its turn comes, for the cluster as it is
@@ -39,7 +38,6 @@ public final class StormGenerator {
         private final List<Episode> all;
         private final Deque<Episode> left;
         private final SplittableRandom random;
-        private boolean isBusy;
 
         private EpisodeQueue(int number, long seed, List<Episode> all) {
             this.number = number;
@@ -53,16 +51,16 @@ public final class StormGenerator {
             for (Episode episode = left.poll(); episode != null; episode = left.poll()) {
                 FaultPlan plan = StormPlanner.repeating(episode, random.nextLong(), cluster, 0);
                 if (episode.needs().areMetBy(cluster) && !plan.faults().isEmpty()) {
-                    isBusy = episode.needs().isBusy();
+
                     return plan;
                 }
             }
             return null;
         }
 
-        /** Returns the load for the last episode of {@link #next}. */
+        /** Busy episodes get no more than others, because the clocks would have to slow down. */
         public int requestsPerElection() {
-            return isBusy ? BUSY_REQUESTS_PER_ELECTION : StormPlanner.requestsPerElection(number);
+            return StormPlanner.requestsPerElection(number);
         }
 
         /** Returns whether clients wait for an answer through several elections. */
