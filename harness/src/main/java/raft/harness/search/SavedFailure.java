@@ -31,7 +31,6 @@ import java.util.Set;
  */
 record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
     private static final int COUNT_MAX = 10;
-    private static final int NODES_MAX = 9;
 
     /** What became of it. */
     enum Retry {
@@ -130,7 +129,7 @@ record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
         Set<FaultKind> allowed =
                 options.allowed(
                         subject.isVirtual() ? Set.of(FaultKind.values()) : Search.faults(subject));
-        return (options.nodes == 0 ? size >= 1 && size <= NODES_MAX : size == options.nodes)
+        return (options.nodes == 0 ? size >= 1 && size <= Search.NODES_MAX : size == options.nodes)
                 && saved.options().names().isEmpty()
                 && saved.plan().isPaced() != subject.isVirtual()
                 && saved.runNanos() / 1e9

@@ -41,6 +41,8 @@ import java.util.Set;
  * clusters. It shrinks a finding at once, because the smallest plan decides how the search goes on.
  */
 public final class Search {
+    static final int NODES_MAX = 9;
+
     private static final int USUAL_COUNT = 1_000;
     private static final Duration USUAL_BUDGET = Duration.ofMinutes(2);
     private static final Duration NO_LIMIT = Duration.ofDays(365);
@@ -52,7 +54,7 @@ public final class Search {
 
     /** Returns why these options allow no search of a prepared subject, or "". */
     public static String whyNot(Subject subject, SearchOptions options) {
-        if (options.nodes < 0 || options.nodes > 9) {
+        if (options.nodes < 0 || options.nodes > NODES_MAX) {
             return "--nodes must be between 1 and 9, got " + options.nodes;
         }
         try {

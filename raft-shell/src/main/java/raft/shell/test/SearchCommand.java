@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 import raft.shell.subject.ProjectFile;
 
-/** {@code ./raft search}, which {@code sim run} is an older name of. */
+/** {@code ./raft search}, which is {@code sim run} with all options of the project's file. */
 @Command(
         name = "search",
         preprocessor = ProjectFile.class,

@@ -73,7 +73,7 @@ public final class StormGenerator {
             return number % 5 != 2 && number % 5 != 4;
         }
 
-        /** Moves an episode with this goal to the front. */
+        /** Adds an episode with this goal at the front. */
         public void beginWith(CoverageGoal goal) {
             Episodes.ALL.stream()
                     .filter(one -> one.goal() == goal)
