@@ -92,17 +92,41 @@ final class Writes {
         long born = logs.of(entry).getFirst().nanos();
         for (int length = 3; length >= 2; length--) {
             for (int end = numbers.size(); end >= length; end--) {
-                for (Call call :
-                        byNumbers.getOrDefault(numbers.subList(end - length, end), List.of())) {
-                    if (call.invocation().timeNanos() <= born + SLACK_NANOS) {
-                        entries.computeIfAbsent(call.invocation(), _ -> new ArrayList<>())
-                                .add(entry);
-                        owners.put(entry, call);
-                        return;
-                    }
+                List<Call> authors =
+                        authors(
+                                byNumbers.getOrDefault(
+                                        numbers.subList(end - length, end), List.of()),
+                                born);
+                for (Call call : authors) {
+                    entries.computeIfAbsent(call.invocation(), _ -> new ArrayList<>()).add(entry);
+                }
+                if (authors.size() == 1) {
+                    owners.put(entry, authors.getFirst());
+                }
+                if (!authors.isEmpty()) {
+                    return;
                 }
             }
         }
+    }
+
+    /**
+     * A workload may repeat a write. Returns those of its calls that may have made an entry: the
+     * ones that were undecided at its birth, or else the last one before it.
+     */
+    private static List<Call> authors(List<Call> equal, long bornNanos) {
+        List<Call> begun =
+                equal.stream()
+                        .filter(call -> call.invocation().timeNanos() <= bornNanos + SLACK_NANOS)
+                        .toList();
+        List<Call> open =
+                begun.stream().filter(call -> !isDecidedBy(call, bornNanos - SLACK_NANOS)).toList();
+        return open.isEmpty() && !begun.isEmpty() ? List.of(begun.getLast()) : open;
+    }
+
+    private static boolean isDecidedBy(Call call, long nanos) {
+        HistoryEvent end = call.end();
+        return (end.type() == Type.OK || end.type() == Type.FAIL) && end.timeNanos() < nanos;
     }
 
     /** Returns a content whose bytes, which JSON has in Base64, are text again. */
