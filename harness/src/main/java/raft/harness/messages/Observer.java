@@ -43,7 +43,6 @@ public final class Observer {
     private final HardRequests hardRequests;
     private final AppliedStates appliedStates;
 
-    private boolean isRecorded = true;
     private long writtenCount;
     private long electionCount;
 
@@ -74,7 +73,7 @@ public final class Observer {
 
     /** Saves the time for {@link #gists} in a run that records nothing. */
     public void setRecorded(boolean is) {
-        isRecorded = is;
+        raftMessages.makesGists = is;
     }
 
     // ---- What happens ----
@@ -83,7 +82,7 @@ public final class Observer {
     public void check(ObservedNode from, ObservedNode to, Message message, long millis) {
         if (!from.equals(to)) {
             Said said = new Said(from, to, message, millis);
-            said.isRecorded = isRecorded;
+
             underway.put(message, said);
             raftMessages.sent(said);
         }

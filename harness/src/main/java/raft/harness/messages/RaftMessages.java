@@ -29,6 +29,10 @@ public final class RaftMessages {
     private static final int CORRECTIONS_MAX = 40;
 
     final GoalCounter goals = new GoalCounter();
+
+    /** Only the files of a run need them. */
+    boolean makesGists = true;
+
     private final Function<Dialect, RuleCheck> checks;
     private final MessageTrace trace;
     private final Constellations constellations = new Constellations();
@@ -135,7 +139,7 @@ public final class RaftMessages {
                 if (rpc.cues.contains(Cue.NEW_LEADER)) {
                     constellations.elected(rpc.from, check.reigns.voters);
                 }
-                if (said.isRecorded) {
+                if (makesGists) {
                     said.gists.add(gists.of(rpc, check));
                 }
             }

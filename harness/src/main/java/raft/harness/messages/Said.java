@@ -51,9 +51,6 @@ public final class Said {
     /** What the lab reads in it; empty until the rules have seen it. */
     List<Rpc> rpcs = List.of();
 
-    /** A message that no file gets needs no gists. */
-    boolean isRecorded = true;
-
     List<Gist> gists = List.of();
 
     MessageTrace.@Nullable Sending sending;
