@@ -3,6 +3,7 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Outcome;
+import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.episodes.StormGenerator;
 import raft.harness.plan.episodes.StormPlanner;
@@ -151,6 +152,7 @@ final class RealLoop implements SearchLoop {
                 seed += options.shard.of();
             }
             Files.copy(finding.run().folder().resolve("plan.json"), folder.plan(seed));
+            saveWhole(triage.unshrunk(finding), seed);
             folder.failed(
                     new CampaignFolder.Failure(
                             seed,
@@ -169,6 +171,20 @@ final class RealLoop implements SearchLoop {
                     options.root.toAbsolutePath(),
                     result.runs().getFirst().folder().toAbsolutePath());
         }
+    }
+
+    private void saveWhole(Finding finding, long seed) throws IOException {
+        Scenario played = finding.run().scenario();
+        ScenarioFile.write(
+                folder.wholeScenario(seed),
+                played.with(PlanParts.joined(played.plan(), finding.episodes())),
+                new Showed(
+                        Showed.REAL_TIME,
+                        Outcome.VIOLATION.label(),
+                        finding.rule(),
+                        null,
+                        null,
+                        null));
     }
 
     @Override

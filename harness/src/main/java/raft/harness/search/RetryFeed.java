@@ -9,9 +9,10 @@ import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.StormPlanner;
 
+import java.util.List;
 import java.util.Set;
 
-/** Plays the plan of a saved failure on a new cluster, several times and under each load. */
+/** Plays the plans of a saved failure on a new cluster, several times and under each load. */
 final class RetryFeed implements Runner.EpisodeSource {
     private static final int ROUNDS_MAX = 12;
 
@@ -19,17 +20,20 @@ final class RetryFeed implements Runner.EpisodeSource {
     SavedFailure.Retry retry = SavedFailure.Retry.NO_TIME;
 
     private final SavedFailure saved;
-    private final FaultPlan plan;
+    private final List<FaultPlan> plans;
     private final Set<Promise> waived;
     private final Deadline share;
 
-    /** How often the whole plan has been played. */
+    /** How many plans have been played to their end. */
     private int roundCount = -1;
 
     RetryFeed(SavedFailure saved, SearchOptions options, Deadline share) {
         Scenario scenario = saved.scenarios().getFirst();
         this.saved = saved;
-        this.plan = PlanParts.only(scenario.plan(), scenario.plan().faults());
+        this.plans =
+                saved.scenarios().stream()
+                        .map(one -> PlanParts.only(one.plan(), one.plan().faults()))
+                        .toList();
         this.waived = options.waived;
         this.share = share;
         this.empty =
@@ -39,20 +43,21 @@ final class RetryFeed implements Runner.EpisodeSource {
 
     Runner.Conditions conditions() {
         boolean hasDiskFaults =
-                plan.faults().stream()
+                plans.stream()
+                        .flatMap(plan -> plan.faults().stream())
                         .anyMatch(fault -> fault.kind().family() == FaultKind.Family.DISK);
         return new Runner.Conditions(waived, false, hasDiskFaults, saved.failure().staleRead());
     }
 
     @Override
     public @Nullable Scenario next(ClusterProgress progress) {
-        if (++roundCount == ROUNDS_MAX || (roundCount > 0 && share.hasPassed())) {
+        if (++roundCount == ROUNDS_MAX * plans.size() || (roundCount > 0 && share.hasPassed())) {
             return null;
         }
+        int turn = roundCount / plans.size();
         Load load =
-                progress.calibration()
-                        .load(StormPlanner.requestsPerElection(roundCount), roundCount % 2 == 0);
-        return StormFeed.episode(empty, plan, load);
+                progress.calibration().load(StormPlanner.requestsPerElection(turn), turn % 2 == 0);
+        return StormFeed.episode(empty, plans.get(roundCount % plans.size()), load);
     }
 
     /** Sets {@link #retry}, and returns what the run has shown, or null. */

@@ -3,6 +3,7 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.FaultKind;
+import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.files.UserJson;
 import raft.harness.judge.Overheard;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +29,11 @@ import java.util.Set;
  * A failure of an earlier search of the same nodes. Only its faults and requests are used, and
  * never a program or a name from its files.
  *
- * @param scenarios the smallest first. In real time, there is one, and only its plan and size count
+ * @param scenarios the smallest first. In real time, only their plans and their size count
  */
 record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
     private static final int COUNT_MAX = 10;
+    private static final int LAST_EPISODES = 3;
 
     /** What became of it. */
     enum Retry {
@@ -99,18 +102,30 @@ record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
         return List.copyOf(all.values());
     }
 
-    private static List<Scenario> read(CampaignFolder search, long seed, boolean isVirtual)
+    static List<Scenario> read(CampaignFolder search, long seed, boolean isVirtual)
             throws IOException {
         List<Scenario> all = new ArrayList<>();
-        for (Path file :
-                isVirtual
-                        ? List.of(search.scenario(seed), search.wholeScenario(seed))
-                        : List.of(search.plan(seed))) {
-            if (Files.isRegularFile(file)) {
-                all.add(isVirtual ? ScenarioFile.read(file) : ofPlan(file, seed));
-            }
+        Path shrunk = isVirtual ? search.scenario(seed) : search.plan(seed);
+        if (Files.isRegularFile(shrunk)) {
+            all.add(isVirtual ? ScenarioFile.read(shrunk) : ofPlan(shrunk, seed));
         }
+        if (Files.isRegularFile(search.wholeScenario(seed))) {
+            Scenario whole = ScenarioFile.read(search.wholeScenario(seed));
+            all.add(isVirtual ? whole : lastEpisodes(whole));
+        }
+        all.removeIf(one -> !isVirtual && one.plan().faults().isEmpty());
+        all.sort(Comparator.comparingInt(one -> one.plan().faults().size()));
         return all;
+    }
+
+    /** In real time, a shrunk plan may have lost the faults that made its failure likely. */
+    private static Scenario lastEpisodes(Scenario whole) {
+        FaultPlan plan =
+                PlanParts.joined(
+                        whole.plan(),
+                        PlanParts.last(PlanParts.episodes(whole.plan()), LAST_EPISODES));
+        return Scenario.ofRealNodes(
+                whole.options().seed(), Scenario.members(whole.options()), plan, Load.USUAL);
     }
 
     private static Scenario ofPlan(Path file, long seed) throws IOException {

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +39,7 @@ final class Triage {
     private final Map<Finding.Kind, ClusterResults.Unconfirmed> unconfirmed =
             new EnumMap<>(Finding.Kind.class);
     private final Set<Promise> waived = EnumSet.noneOf(Promise.class);
+    private final IdentityHashMap<Finding, Finding> unshrunk = new IdentityHashMap<>();
     private boolean endsSearch;
 
     Triage(SearchOptions options, RunPool pool, SearchListener observer) {
@@ -142,6 +144,7 @@ final class Triage {
                             .smallest();
         }
         findings.add(best);
+        unshrunk.put(best, sure);
         observer.found(best);
         Promise excuse = excuse(best);
         endsSearch = options.failsFast || (!options.hasLimit() && excuse == null);
@@ -149,6 +152,11 @@ final class Triage {
             waived.add(excuse);
             observer.tell("the search goes on as with --waive " + Promise.labels(waived));
         }
+    }
+
+    /** Returns a finding as the search first saw it. */
+    Finding unshrunk(Finding reported) {
+        return unshrunk.getOrDefault(reported, reported);
     }
 
     boolean endsSearch() {

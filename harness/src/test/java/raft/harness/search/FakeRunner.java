@@ -3,6 +3,7 @@ package raft.harness.search;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
 import raft.harness.plan.Load;
+import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.report.Results;
@@ -103,7 +104,9 @@ final class FakeRunner implements Runner {
         }
         runs.add(played);
         Path run = Files.createTempDirectory(folder, "run");
-        Files.createFile(run.resolve("plan.json"));
+        JsonMapper.shared()
+                .writeValue(
+                        run.resolve("plan.json"), PlanFile.document(played.scenario.plan(), null));
         results.put("run", run.toString());
         return new RunResult(
                 played.scenario,

@@ -342,4 +342,34 @@ final class RealLoopTest {
         assertThat(totals.messages().lines().getFirst())
                 .endsWith("(JSON); checked logs; did not check votes, because of a restart");
     }
+
+    @Test
+    void aSavedFailureIsAlsoTriedWithTheFaultsThatShrinkingHasRemoved() throws Exception {
+        search(
+                (run, results) -> {
+                    if (run.has(FaultKind.PACKETS_LATE_OUT)) {
+                        breaks(Rules.ONE_VOTE, results);
+                    }
+                });
+        CampaignFolder first = CampaignFolder.newestFirst(root).getFirst();
+        CampaignFolder.Failure failure = first.failures().getFirst();
+        SavedFailure saved =
+                new SavedFailure(failure, SavedFailure.read(first, failure.seed(), false));
+        assertThat(saved.scenarios().getFirst().plan().faults()).hasSize(1);
+
+        Runner harder =
+                new FakeRunner(
+                        Files.createDirectory(root.resolve("later")),
+                        (run, results) -> {
+                            if (run.scenario().plan().faults().stream()
+                                    .anyMatch(
+                                            fault -> fault.kind() != FaultKind.PACKETS_LATE_OUT)) {
+                                breaks(Rules.ONE_VOTE, results);
+                            }
+                        });
+        Deadline far = Deadline.after(Duration.ofHours(1));
+        try (var loop = new RealLoop(harder, 3, new SearchOptions(root), first, new Listener())) {
+            assertThat(loop.retry(saved, far, far)).isEqualTo(SavedFailure.Retry.CAME_BACK);
+        }
+    }
 }
