@@ -28,6 +28,7 @@ public final class Episodes {
                     new Row(new SecondVote(), 1),
                     new Row(new SlowSync(), 1),
                     new Row(new LateVotes(), 1),
+                    new Row(new LateRival(), 3),
                     new Row(new LateAnswers(), 1),
                     new Row(new LateRequests(), 3),
                     new Row(new Straggler(), 3),

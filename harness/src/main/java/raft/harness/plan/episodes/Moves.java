@@ -95,9 +95,15 @@ final class Moves {
         }
     }
 
-    /** Deposes one leader after another. Each returns when its successor is elected. */
+    /**
+     * Deposes one leader after another. Each returns when its successor is elected. Lost and late
+     * messages leave the followers at different places of the log.
+     */
     static void chase(PlanBuilder plan, int count) {
         for (int left = count; left > 0; left--) {
+            if (!plan.cluster.isPaced() && plan.onceIn(4)) {
+                weather(plan);
+            }
             depose(plan, deposing(plan));
             if (left > 1 && plan.onceIn(3)) {
                 plan.hear(Cue.ENTRIES, Cue.ACKNOWLEDGEMENT, Cue.REJECTION, Cue.COMMIT);
