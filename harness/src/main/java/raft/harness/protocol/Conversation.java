@@ -60,11 +60,6 @@ public final class Conversation {
         return retry != Retry.NEVER;
     }
 
-    /** The request for the operation itself, without its session. */
-    public Request operation() {
-        return request;
-    }
-
     /** Returns the request to send now. */
     public Request request() {
         if (retry != Retry.IN_SESSION || !(request instanceof Request.Write write)) {

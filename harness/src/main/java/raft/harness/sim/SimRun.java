@@ -3,7 +3,6 @@ package raft.harness.sim;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
-import raft.checker.Verdict;
 import raft.checker.history.History;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryHeader;
@@ -155,14 +154,6 @@ public final class SimRun {
                 record.faults(),
                 brokenAfterwards && unsafe,
                 overheard == null ? null : overheard.reading());
-    }
-
-    /** Checks what the clients of a run saw. */
-    public static Verdict check(Scenario scenario, List<HistoryEvent> events) {
-        return Judges.decide(
-                        List.of(historyJudge(scenario)),
-                        new Evidence(history(scenario, events), new RunRecord(), List.of()))
-                .checked();
     }
 
     private static Judge historyJudge(Scenario scenario) {

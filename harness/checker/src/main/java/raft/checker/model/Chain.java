@@ -31,10 +31,6 @@ final class Chain {
         return new Chain(this, value, length + 1, 31 * hash + value.hashCode());
     }
 
-    int length() {
-        return length;
-    }
-
     /** Returns whether this list has exactly these elements in this order. */
     boolean holds(List<Value> values) {
         if (values.size() != length) {

@@ -553,11 +553,6 @@ public final class Travel implements Cluster, Inspection, SelfChecking {
         return end;
     }
 
-    /** Returns the loaded run, or null if there is none. */
-    public @Nullable Recorded original() {
-        return original;
-    }
-
     /**
      * Runs from the start until a rule breaks. An unchanged loaded run stops where it ended
      * originally. Any other run stops a second after the current time or the last scheduled
