@@ -266,7 +266,9 @@ final class ClientSteps {
     /** A leader has answered although it was deposed, or before it knew what is committed. */
     private @Nullable Step unconfirmedRead() {
         Role role = facts.role(node, nanos);
-        if (!answer.isRead() || role == null || !role.isLeader()) {
+        // An old state has only values that were written.
+        boolean isInvented = wrong != null && wrong.kind() == WrongAnswer.Kind.INVENTED_VALUE;
+        if (!answer.isRead() || isInvented || role == null || !role.isLeader()) {
             return null;
         }
         if (evidence.isOutOfTouch(answer)) {

@@ -75,6 +75,17 @@ public record Facts(
                 .orElse(null);
     }
 
+    /** Returns when a node last showed a higher term than at a moment; otherwise that moment. */
+    long higherTermAt(String node, long nanos) {
+        Role now = role(node, nanos);
+        return roles.getOrDefault(node, List.of()).stream()
+                .filter(role -> now != null && role.term() > now.term())
+                .mapToLong(role -> role.micros() * 1000)
+                .filter(shown -> shown <= nanos)
+                .max()
+                .orElse(nanos);
+    }
+
     /** Returns the last fault that ended a node's process between two of its signs of life. */
     @Nullable FaultSpan ending(String node, long fromNanos, long toNanos) {
         List<FaultSpan> all =

@@ -103,9 +103,7 @@ final class RuleSteps {
     }
 
     private Step step() {
-        Sent promise =
-                shown.stream().filter(sent -> sent.from().equals(node)).findFirst().orElse(null);
-        long since = promise == null || failure.proof().isEmpty() ? nanos : promise.nanos();
+        long since = promisedAt();
         FaultSpan ending = facts.ending(node, since, nanos);
         boolean forgot =
                 failure.rule().equals(Rules.PERSISTENT_STATE)
@@ -133,6 +131,18 @@ final class RuleSteps {
                                 : concerns(),
                 entry(),
                 forgot || mayHaveLost ? ending : null);
+    }
+
+    /** Returns when the node made the promise that it broke; the breach, if that is unknown. */
+    private long promisedAt() {
+        if (!failure.proof().isEmpty()) {
+            return shown.stream()
+                    .filter(sent -> sent.from().equals(node))
+                    .findFirst()
+                    .map(Sent::nanos)
+                    .orElse(nanos);
+        }
+        return failure.rule().equals(Rules.TERMS) ? facts.higherTermAt(node, nanos) : nanos;
     }
 
     /** Returns whether a restart between a promise and its breach explains the breach. */
