@@ -66,7 +66,8 @@ final class MistakesTest {
     void aMistakeOfTheStateMachineIsExplainedInACalmRun() throws IOException {
         JsonNode told = diagnosis(mistake("U12"), "--faults=packets-delay");
 
-        assertThat(told.at("/step/rule").asString()).isIn("answers", "apply");
+        assertThat(told.path("kind").asString()).isEqualTo("stale-read");
+        assertThat(told.at("/step/rule").asString()).isEqualTo("apply");
         assertThat(told.at("/pointers/0/function").asString()).isEqualTo("execute");
     }
 
@@ -80,9 +81,16 @@ final class MistakesTest {
         assertThat(told.path("pointers").findValuesAsString("function")).contains("save");
     }
 
-    private void findAndExplain(String id, String kind, String function) throws IOException {
+    /** From this seed on, the first failure of the same mistake is a lost entry. */
+    @Test
+    void anEntryThatIsLostInARestartIsBlamedOnTheSaving() throws IOException {
+        findAndExplain("U05", "broken-rule", "save", "--seed=8");
+    }
+
+    private void findAndExplain(String id, String kind, String function, String... more)
+            throws IOException {
         JsonNode mistake = mistake(id);
-        JsonNode told = diagnosis(mistake);
+        JsonNode told = diagnosis(mistake, more);
 
         assertThat(told.path("kind").asString()).isEqualTo(kind);
         assertThat(mistake.path("rules")).contains(told.at("/step/rule"));
