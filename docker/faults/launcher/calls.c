@@ -67,7 +67,8 @@ const struct call calls[] = {
   {SYS_pselect6,          FAST, haste_select,              .conditions = {IS_SET(4)}},
   {SYS_futex,             FAST, haste_fourth,              .conditions = {FUTEX_OPERATION(FUTEX_WAIT), IS_SET(3)}},
   {SYS_rt_sigtimedwait,   FAST, haste_third,               .conditions = {IS_SET(2)}},
-  {SYS_nanosleep,         FAST, .on_start = haste_sleep},
+  /* Go's monitor thread calls this thousands of times per second, and never asks for the time that is left. */
+  {SYS_nanosleep,         FAST, haste_sleep,               .conditions = {IS_SET(1)}},
   {SYS_clock_nanosleep,   FAST, .on_start = haste_sleep},
   {SYS_timerfd_settime,   FAST, .on_start = haste_timer},
   {SYS_timer_settime,     FAST, .on_start = haste_timer},

@@ -8,6 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -24,7 +28,7 @@ public final class OutputTimes implements Closeable {
     private static final long BUSY_PAUSE_MILLIS = 2;
     private static final long QUIET_PAUSE_MILLIS = 10;
 
-    /** After so many looks without news, a node counts as quiet. */
+    /** After so many looks without news, the nodes count as quiet. */
     private static final int LOOKS_UNTIL_QUIET = 1_000;
 
     private final File log;
@@ -49,21 +53,51 @@ public final class OutputTimes implements Closeable {
      */
     public static void follow(Path log, LongSupplier utcNanos, BooleanSupplier isAlive)
             throws IOException {
-        OutputTimes times = new OutputTimes(log);
-        Thread.ofPlatform().daemon().name("output").start(() -> times.follow(utcNanos, isAlive));
+        Follower.LOGS.add(new Followed(new OutputTimes(log), utcNanos, isAlive));
     }
 
-    private void follow(LongSupplier utcNanos, BooleanSupplier isAlive) {
-        try (this) {
+    private record Followed(OutputTimes times, LongSupplier utcNanos, BooleanSupplier isAlive) {}
+
+    /** One thread watches all logs, because its wake-ups cost more than its looks. */
+    private static final class Follower {
+        static final BlockingQueue<Followed> LOGS = new LinkedBlockingQueue<>();
+
+        static {
+            Thread.ofPlatform().daemon().name("output").start(Follower::follow);
+        }
+
+        private static void follow() {
+            List<Followed> all = new ArrayList<>();
             int quietCount = LOOKS_UNTIL_QUIET;
-            while (isAlive.getAsBoolean()) {
-                quietCount = look(utcNanos.getAsLong()) ? 0 : quietCount + 1;
-                Thread.sleep(
-                        quietCount < LOOKS_UNTIL_QUIET ? BUSY_PAUSE_MILLIS : QUIET_PAUSE_MILLIS);
+            try {
+                while (true) {
+                    if (all.isEmpty()) {
+                        all.add(LOGS.take());
+                    }
+                    LOGS.drainTo(all);
+                    quietCount = look(all) ? 0 : Math.min(quietCount + 1, LOOKS_UNTIL_QUIET);
+                    Thread.sleep(
+                            quietCount < LOOKS_UNTIL_QUIET
+                                    ? BUSY_PAUSE_MILLIS
+                                    : QUIET_PAUSE_MILLIS);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             }
-            var _ = look(utcNanos.getAsLong());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        }
+
+        /** Drops the logs of ended processes. Returns whether any log has grown. */
+        private static boolean look(List<Followed> all) {
+            boolean hasGrown = false;
+            for (Followed one : List.copyOf(all)) {
+                boolean isAlive = one.isAlive.getAsBoolean();
+                hasGrown |= one.times.look(one.utcNanos.getAsLong());
+                if (!isAlive) {
+                    one.times.close();
+                    all.remove(one);
+                }
+            }
+            return hasGrown;
         }
     }
 

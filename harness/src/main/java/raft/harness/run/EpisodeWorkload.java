@@ -16,6 +16,9 @@ import java.util.SequencedSet;
  * registers that the last one has written, so a lost write shows long before the final reads.
  */
 final class EpisodeWorkload implements Workload {
+    /** A healed cluster gets requests this much faster until one has found the leader. */
+    private static final int RECOVERY_FACTOR = 4;
+
     private final Workload inner;
     private final double innerRate;
     private final SequencedSet<Value> written = new LinkedHashSet<>();
@@ -24,27 +27,45 @@ final class EpisodeWorkload implements Workload {
     /** The inner workload has a fixed rate, so its time passes faster or slower by this factor. */
     private double factor = 1;
 
-    private long episodeNanos;
-    private long innerEpisodeNanos;
+    private double rate;
+    private boolean isRecovering;
+
+    // When the factor last changed, on both clocks.
+    private long changeNanos;
+    private long innerChangeNanos;
 
     EpisodeWorkload(Workload inner, double innerRate) {
         this.inner = inner;
         this.innerRate = innerRate;
+        this.rate = innerRate;
     }
 
     /**
-     * @param rate 0 to let the clients rest
+     * @param newRate 0 to let the clients rest
      */
-    void beginEpisode(double rate, long nowNanos) {
-        innerEpisodeNanos = innerNanos(nowNanos);
-        episodeNanos = nowNanos;
-        factor = rate / innerRate;
+    void beginEpisode(double newRate, long nowNanos) {
+        rate = newRate;
+        adjust(nowNanos);
         unchecked.addAll(written);
         written.clear();
     }
 
+    /** Takes whether all faults are healed, and the next episode waits for a write. */
+    void setRecovering(boolean waits, long nowNanos) {
+        if (waits != isRecovering) {
+            isRecovering = waits;
+            adjust(nowNanos);
+        }
+    }
+
+    private void adjust(long nowNanos) {
+        innerChangeNanos = innerNanos(nowNanos);
+        changeNanos = nowNanos;
+        factor = (isRecovering ? RECOVERY_FACTOR : 1) * rate / innerRate;
+    }
+
     private long innerNanos(long nowNanos) {
-        return innerEpisodeNanos + (long) ((nowNanos - episodeNanos) * factor);
+        return innerChangeNanos + (long) ((nowNanos - changeNanos) * factor);
     }
 
     @Override
@@ -59,8 +80,7 @@ final class EpisodeWorkload implements Workload {
         }
         Next next = inner.next(innerNanos(nowNanos), freeProcesses);
         return next instanceof Next.WaitUntil(long nanos)
-                ? new Next.WaitUntil(
-                        (long) (episodeNanos + 1 + (nanos - innerEpisodeNanos) / factor))
+                ? new Next.WaitUntil((long) (changeNanos + 1 + (nanos - innerChangeNanos) / factor))
                 : next;
     }
 

@@ -7,6 +7,7 @@ import raft.checker.history.HistoryEvent.Type;
 import raft.harness.cluster.Completion;
 import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.FaultKind;
 
 import java.io.IOException;
 import java.util.List;
@@ -78,11 +79,20 @@ final class EventLoop {
      * which to call this method again.
      */
     long look() {
+        boolean isOut = run.state.isRecovering() && faults.allowsWrites();
+        return look(isOut ? run.now() - run.state.recoveringSinceNanos() : 0);
+    }
+
+    /**
+     * As {@link #look()}, for a caller that knows better how long the cluster has made no progress.
+     */
+    long look(long outageNanos) {
         if (run.steering != null) {
-            boolean isOut = run.state.isRecovering() && faults.allowsWrites();
             run.steering.look(
                     faults.isRestarting(),
-                    isOut ? run.now() - run.state.recoveringSinceNanos() : 0);
+                    faults.inForce()
+                            .anyMatch(fault -> fault.kind().family() == FaultKind.Family.PACKETS),
+                    outageNanos);
         }
         if (!observing && run.now() >= nextObserveNanos) {
             observing = true;

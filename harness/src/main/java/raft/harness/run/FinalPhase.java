@@ -68,7 +68,7 @@ final class FinalPhase {
                 break;
             }
             startRequests(round);
-            loop.look();
+            loop.look(run.now() - (stuckAtNanos - patienceNanos));
             HistoryEvent ended =
                     loop.take(Math.min(stuckAtNanos, run.now() + FinalRound.PAUSE_NANOS));
             if (ended != null && round.ended(ended)) {

@@ -201,6 +201,9 @@ public final class Interpreter {
                 }
                 continue;
             }
+            if (episodes != null) {
+                episodes.workload.setRecovering(awaitsWrite(), run.now());
+            }
             wakeNanos = Math.min(Math.min(wakeNanos, endNanos), loop.look());
             switch (workload.next(run.now(), clients.free())) {
                 case Workload.Next.Do(long process, Operation operation) -> {
@@ -210,6 +213,14 @@ public final class Interpreter {
                 case Workload.Next.WaitUntil(long nanos) -> loop.take(Math.min(wakeNanos, nanos));
             }
         }
+    }
+
+    /** Returns whether only a write is missing. A longer outage may come from too much load. */
+    private boolean awaitsWrite() {
+        long outageNanos = run.now() - run.state.recoveringSinceNanos();
+        return run.state.isRecovering()
+                && outageNanos < 2 * run.electionMillis() * 1_000_000
+                && faults.unhealed().findAny().isEmpty();
     }
 
     /**

@@ -30,9 +30,10 @@ public interface Steering {
     /**
      * The run calls this in each turn of its loop.
      *
+     * @param isNetworkSlow whether a fault delays or loses some packets
      * @param outageNanos how long the cluster has taken no write although no fault prevents that
      */
-    void look(boolean isRestarting, long outageNanos);
+    void look(boolean isRestarting, boolean isNetworkSlow, long outageNanos);
 
     /** The live check has found that the history is wrong. */
     void sawWrongAnswer();

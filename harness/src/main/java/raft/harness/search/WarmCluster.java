@@ -207,7 +207,8 @@ final class WarmCluster implements Steering, AutoCloseable {
     }
 
     @Override
-    public void look(boolean isRestarting, long outageNanos) {
+    public void look(boolean isRestarting, boolean isNetworkSlow, long outageNanos) {
+        writes.setNetworkSlow(isNetworkSlow);
         if (calibrator != null && calibrator.givesUp(outageNanos)) {
             endCalibration();
         }

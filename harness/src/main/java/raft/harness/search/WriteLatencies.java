@@ -8,13 +8,28 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Measures the successful writes of a history, in the nodes' time. */
+/**
+ * Measures the successful writes of a history, in the nodes' time. It leaves out those that a fault
+ * has delayed, because slower clocks would not help them.
+ */
 final class WriteLatencies {
     private final Map<Long, Long> invokedNanos = new HashMap<>();
     private final List<Long> nanos = new ArrayList<>();
 
+    private boolean isNetworkSlow;
+
+    /** Takes whether a fault now delays or loses some packets. */
+    void setNetworkSlow(boolean isSlow) {
+        isNetworkSlow = isSlow;
+    }
+
     void add(HistoryEvent event) {
-        if (event.process() == HistoryEvent.NEMESIS || event.f().equals("read")) {
+        // A write that outlasts the beginning or the end of a fault may have waited for that.
+        if (event.process() == HistoryEvent.NEMESIS || isNetworkSlow) {
+            invokedNanos.clear();
+            return;
+        }
+        if (event.f().equals("read")) {
             return;
         }
         if (event.type() == HistoryEvent.Type.INVOKE) {
