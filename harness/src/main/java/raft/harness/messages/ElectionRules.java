@@ -169,6 +169,10 @@ final class ElectionRules {
                             vote),
                     Aspect.VOTES);
         }
+        Reign reign = reigns.of(vote.from, request.term);
+        if (reign != null) {
+            checkOwnVote(reign, vote);
+        }
         agrees(request, vote);
         Candidacy candidacy = candidacies(vote.to).get(request.term);
         if (candidacy != null) {
@@ -176,6 +180,26 @@ final class ElectionRules {
             confirm(vote.to, request.term);
         }
         return request;
+    }
+
+    /**
+     * A candidacy is a vote for oneself. A candidate may give that vote up, but not one that leads.
+     */
+    private void checkOwnVote(Reign reign, Rpc vote) {
+        Rpc candidacy = requestOf(reign.leader, reign.term);
+        if (candidacy != null && vote.request != null && memories.bind(candidacy, vote)) {
+            reading.found(
+                    Rules.ONE_VOTE,
+                    reign.leader,
+                    "%s voted for itself in term %d and became its leader%s, but then voted for %s"
+                            .formatted(
+                                    reign.leader,
+                                    reign.term,
+                                    Memories.killed(reign.first, vote),
+                                    vote.to),
+                    List.of(candidacy, reign.first, vote.request, vote),
+                    Aspect.VOTES);
+        }
     }
 
     void voteArrived(Rpc vote) {
@@ -236,6 +260,8 @@ final class ElectionRules {
     void begins(Reign reign) {
         Candidacy candidacy = candidacies(reign.leader).get(reign.term);
         fewestVotes = Math.min(fewestVotes, 1 + (candidacy == null ? 0 : candidacy.counted.size()));
+        countVotes(reign);
+        // A second leader follows from a wrong vote or count, so it comes last.
         reading.judged(Rules.ONE_LEADER);
         Reign rival = reigns.of(reign.term).getFirst();
         if (!rival.leader.equals(reign.leader)) {
@@ -247,15 +273,15 @@ final class ElectionRules {
                     Aspect.LEADERS,
                     Aspect.MEMORY);
         }
-        // Before the first election, a cluster may still be collecting its members.
-        if (reading.isOn(Aspect.VOTES)) {
-            countVotes(reign);
-        }
         confirm(reign.leader, reign.term);
     }
 
     private void countVotes(Reign reign) {
-        reading.judged(Rules.ELECTION);
+        // Before the first election, a cluster may still be collecting its members.
+        boolean knowsVoters = reading.isOn(Aspect.VOTES);
+        if (knowsVoters) {
+            reading.judged(Rules.ELECTION);
+        }
         Candidacy candidacy = candidacies(reign.leader).get(reign.term);
         Map<ObservedNode, Rpc> others = candidacy == null ? Map.of() : candidacy.counted;
         if (others.size() >= reigns.majority()) {
@@ -264,7 +290,7 @@ final class ElectionRules {
         List<Rpc> proof = new ArrayList<>(others.values());
         proof.add(reign.first);
         Rpc own = votes.getOrDefault(reign.leader, new TreeMap<>()).get(reign.term);
-        if (others.size() + 1 < reigns.majority()) {
+        if (knowsVoters && others.size() + 1 < reigns.majority()) {
             String voters =
                     others.keySet().stream()
                             .map(ObservedNode::name)
@@ -272,13 +298,16 @@ final class ElectionRules {
             reading.found(
                     Rules.ELECTION,
                     reign.leader,
-                    "%s leads term %d with the votes of only %d of %d nodes: its own%s"
-                            .formatted(
-                                    reign.leader,
-                                    reign.term,
-                                    others.size() + 1,
-                                    reigns.voters.size(),
-                                    others.isEmpty() ? "" : ", and that of " + voters),
+                    candidacy == null
+                            ? "%s sends appends in term %d, in which it was no candidate"
+                                    .formatted(reign.leader, reign.term)
+                            : "%s leads term %d with the votes of only %d of %d nodes: its own%s"
+                                    .formatted(
+                                            reign.leader,
+                                            reign.term,
+                                            others.size() + 1,
+                                            reigns.voters.size(),
+                                            others.isEmpty() ? "" : ", and that of " + voters),
                     proof,
                     Aspect.VOTES,
                     Aspect.COMPLETE,

@@ -140,6 +140,39 @@ one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted
     }
 
     @Test
+    void aLeadersVoteForItsRivalComesBeforeTheSecondLeader() {
+        scene.elect(2, 2, 3, 1, 3, 4);
+        scene.append(2, 3, 2, 3, 1, 0, 3);
+        scene.elect(5, 2, 3, 1, 1, 2);
+        scene.append(5, 1, 2, 3, 1, 0, 3);
+
+        assertBroken(
+                "one vote per term (§5.2): n2 voted for itself in term 2 and became its leader, but"
+                        + " then voted for n5",
+                "one leader per term (§5.2): n2 and n5 both led term 2");
+    }
+
+    @Test
+    void aCandidateThatDoesNotLeadMayGiveItsOwnVoteUp() {
+        scene.ask(2, 3, 2, 3, 1);
+        scene.elect(5, 2, 3, 1, 1, 2);
+        scene.append(5, 1, 2, 3, 1, 0, 3);
+
+        assertBroken();
+    }
+
+    @Test
+    void anAppendWithoutACandidacyComesBeforeTheSecondLeader() {
+        scene.elect(2, 2, 3, 1, 3, 4);
+        scene.append(2, 3, 2, 3, 1, 0, 3);
+        scene.append(1, 5, 2, 3, 1, 0, 3);
+
+        assertBroken(
+                "election (§5.2): n1 sends appends in term 2, in which it was no candidate",
+                "one leader per term (§5.2): n2 and n1 both led term 2");
+    }
+
+    @Test
     void aMissedPacketEndsTheCountingOfMajorities() {
         scene.messages.missed("a packet was lost");
         scene.append(2, 3, 2, 3, 1, 1, 4);
