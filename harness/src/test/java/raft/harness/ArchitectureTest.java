@@ -38,6 +38,7 @@ final class ArchitectureTest {
                 "workload | checker.history checker.model",
                 "faults | nothing",
                 "os | nothing",
+                "mit | nothing",
                 "decode | nothing",
                 "cluster | checker.history faults workload",
                 "system | checker.history faults cluster",
@@ -64,10 +65,10 @@ final class ArchitectureTest {
                         + " plan plan.episodes report earlier",
                 "follow | checker.history cluster system host run report",
                 "subject | faults workload host netns cluster system protocol judge run follow"
-                        + " compose program docker docker.engine plan sim bin decode messages wire",
+                    + " compose program docker docker.engine plan sim bin decode messages wire mit",
                 "why | checker checker.history cluster faults judge",
                 "report | checker.history checker.model checker.txn checker cluster judge faults"
-                        + " earlier why",
+                        + " earlier why mit",
                 "plan.episodes | faults",
                 "earlier | judge",
                 "serve | report",

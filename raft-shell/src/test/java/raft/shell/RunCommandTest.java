@@ -348,6 +348,24 @@ raftlab.serve(read=lambda node, key: node.ask(key), write=write)
     }
 
     @Test
+    void nodesThatNeverTalkToEachOtherHaveNoElectionsYet() {
+        Commands.Ended test =
+                test(
+                        "--nodes 2 --port 80 --startup 2s --not-leader 404 --http-missing 410",
+                        "--run",
+                        "python3 -m http.server 80",
+                        "--http-read",
+                        "GET /{key}",
+                        "--http-write",
+                        "GET /{key}/{value}");
+
+        assertThat(test.status()).isEqualTo(255);
+        assertThat(test.out())
+                .contains("no node has sent a message, so there are no elections yet")
+                .doesNotContain("--startup if");
+    }
+
+    @Test
     void noProcessOutlivesAKilledLab() throws Exception {
         String mark = "86399." + ProcessHandle.current().pid();
         CommandRun test =

@@ -32,4 +32,9 @@ public interface ClientSide {
     default @Nullable String takeRawAnswer(long process) {
         return null;
     }
+
+    /** Returns whether the clients are set up, and wait for the cluster's first answers. */
+    default boolean isProbing() {
+        return false;
+    }
 }

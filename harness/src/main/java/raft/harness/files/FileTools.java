@@ -7,11 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Two operations that {@link Files} lacks. */
+/** Operations that {@link Files} lacks. */
 public final class FileTools {
     private FileTools() {}
 
@@ -38,6 +39,27 @@ public final class FileTools {
             }
         } catch (UncheckedIOException e) {
             throw new IOException(e);
+        }
+    }
+
+    /**
+     * Creates a folder for programs that the lab builds, and deletes it when the lab ends. All
+     * users may read it, because under sudo the programs run as another user.
+     */
+    public static Path temporaryFolder(String prefix) throws IOException {
+        Path folder =
+                Files.setPosixFilePermissions(
+                        Files.createTempDirectory(prefix),
+                        PosixFilePermissions.fromString("rwxr-xr-x"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteQuietly(folder)));
+        return folder;
+    }
+
+    private static void deleteQuietly(Path folder) {
+        try {
+            deleteTree(folder);
+        } catch (IOException e) {
+            // The system cleans its folder of temporary files.
         }
     }
 

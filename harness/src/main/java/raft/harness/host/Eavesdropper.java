@@ -48,6 +48,11 @@ public interface Eavesdropper extends AutoCloseable {
         return false;
     }
 
+    /** Returns whether there are several nodes, and none has ever sent a packet to another. */
+    default boolean hearsSilence() {
+        return false;
+    }
+
     /** See {@link raft.harness.cluster.Cluster#mayRightlyStall}. */
     default boolean mayRightlyStall() {
         return false;

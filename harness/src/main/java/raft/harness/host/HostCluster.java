@@ -216,7 +216,7 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
                             .map(NodeStatus::node)
                             .toList();
             if (silent.isEmpty()) {
-                awaitAnswers(deadline);
+                awaitAnswers(deadline, progress);
                 return;
             }
             String ended =
@@ -287,17 +287,22 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
         }
     }
 
-    private void awaitAnswers(long deadline) throws IOException {
+    private void awaitAnswers(long deadline, Consumer<String> progress) throws IOException {
         try {
-            clients.awaitAnswers(
-                    Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
+            new FirstAnswers(hosts, names, settings, progress)
+                    .await(
+                            clients,
+                            clientSide(),
+                            Math.max(
+                                    0,
+                                    TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
         } catch (IOException e) {
             String first = names.getFirst();
             String hidden =
                     names.size() == 1 || forwarding != null
                             ? ""
                             : Listeners.of(hosts.named(first)).hidden(first);
-            throw new IOException(e.getMessage() + hidden, e);
+            throw hidden.isEmpty() ? e : new IOException(e.getMessage() + hidden, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while the nodes started", e);

@@ -202,6 +202,12 @@ public final class Rules {
                             + " 8).");
     public static final Rule APPLY =
             safety("apply", "A node must apply committed entries in their order, each once.");
+    public static final Rule DELIVERY =
+            safety(
+                    "delivery in order",
+                    "A node must deliver each committed index to its state machine once and in"
+                            + " order. A snapshot must not take the state machine back (Raft paper,"
+                            + " Figure 2 and section 7).");
     public static final Rule SNAPSHOT =
             safety(
                     "snapshot (§7)",

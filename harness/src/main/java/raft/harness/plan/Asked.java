@@ -135,6 +135,10 @@ public record Asked(
                         faults.finding));
     }
 
+    Asked waiving(Set<Promise> promises) {
+        return new Asked(clients, faults, time, availability, promises);
+    }
+
     private Asked with(Faults other) {
         return new Asked(clients, other, time, availability, waived);
     }

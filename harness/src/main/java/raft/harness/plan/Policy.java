@@ -1,9 +1,13 @@
 package raft.harness.plan;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind.Family;
+import raft.harness.faults.Promise;
+import raft.harness.judge.DeliveryRules;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
 
@@ -58,7 +62,11 @@ public record Policy(
         /** The run costs real time, so it ends soon after a violation is found. */
         ENDS_AT_VIOLATION,
         /** The lab can carry the nodes' packets, so a storm is paced. */
-        HAS_RELAY
+        HAS_RELAY,
+        /** The nodes print what their Raft delivers; see {@link DeliveryRules}. */
+        REPORTS_DELIVERIES,
+        /** The nodes are known to save nothing, so durability is waived. */
+        LACKS_PERSISTENCE
     }
 
     /** For our own node, in virtual time. */
@@ -128,6 +136,13 @@ public record Policy(
 
     public boolean has(Trait trait) {
         return traits.contains(trait);
+    }
+
+    /** Returns the promises that a run leaves out if the user has waived these. */
+    public Set<Promise> waived(Set<Promise> byUser) {
+        return has(Trait.LACKS_PERSISTENCE)
+                ? Set.copyOf(Sets.union(byUser, Set.of(Promise.DURABILITY)))
+                : byUser;
     }
 
     /** Returns this policy with a paced storm as its usual test. */

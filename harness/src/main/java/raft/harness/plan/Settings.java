@@ -51,7 +51,8 @@ public record Settings(
      *
      * @throws IllegalArgumentException if the faults need a promise that is waived
      */
-    public static Settings of(Asked asked, Policy policy, List<String> members, long seed) {
+    public static Settings of(Asked byUser, Policy policy, List<String> members, long seed) {
+        Asked asked = byUser.waiving(policy.waived(byUser.waived()));
         boolean mayRestart = !asked.waived().contains(Promise.DURABILITY);
         String names =
                 faultNames(

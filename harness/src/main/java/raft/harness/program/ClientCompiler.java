@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,12 +36,7 @@ public final class ClientCompiler {
         String classPath = at == 1 ? Kits.classPath() : words.get(2);
         Path source = Path.of(words.get(at));
         String name = String.valueOf(source.getFileName()).replaceFirst("\\.java$", "");
-        // Under sudo, the clients run as another user.
-        Path classes =
-                Files.setPosixFilePermissions(
-                        Files.createTempDirectory("raft-client"),
-                        PosixFilePermissions.fromString("rwxr-xr-x"));
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteQuietly(classes)));
+        Path classes = FileTools.temporaryFolder("raft-client");
         if (!compile(words.getFirst(), classPath, source, classes) || !hasOnly(name, classes)) {
             return client;
         }
@@ -94,14 +88,6 @@ public final class ClientCompiler {
             return outer.equals(List.of(classes.resolve(name + ".class")))
                     && Files.getPosixFilePermissions(outer.getFirst())
                             .contains(PosixFilePermission.OTHERS_READ);
-        }
-    }
-
-    private static void deleteQuietly(Path classes) {
-        try {
-            FileTools.deleteTree(classes);
-        } catch (IOException e) {
-            // The system cleans its folder of temporary files.
         }
     }
 }

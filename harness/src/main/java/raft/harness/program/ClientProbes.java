@@ -6,6 +6,7 @@ import raft.harness.cluster.Completion;
 import raft.harness.cluster.Invocation;
 import raft.harness.cluster.Offer;
 import raft.harness.cluster.Outcomes.Ending;
+import raft.harness.cluster.UnservedException;
 import raft.harness.program.ClientPool.Problem;
 
 import tools.jackson.databind.JsonNode;
@@ -67,6 +68,8 @@ final class ClientProbes {
      * instead of the node's usual one.
      */
     private final Map<String, String> refusing = new ConcurrentHashMap<>();
+
+    private volatile boolean isRunning;
 
     /**
      * @param program the name of the client program
@@ -166,28 +169,39 @@ final class ClientProbes {
      */
     void run(long deadline) throws IOException, InterruptedException {
         long begin = System.nanoTime();
-        Map<String, String> problems = new ConcurrentSkipListMap<>();
+        Map<String, IOException> problems = new ConcurrentSkipListMap<>();
         List<Thread> threads =
                 pool.names().stream()
                         .map(
                                 node ->
                                         Thread.startVirtualThread(
-                                                () ->
-                                                        problems.put(
-                                                                node,
-                                                                probe(node, begin, deadline))))
+                                                () -> {
+                                                    try {
+                                                        probe(node, begin, deadline);
+                                                    } catch (IOException e) {
+                                                        problems.put(node, e);
+                                                    }
+                                                }))
                         .toList();
-        for (Thread thread : threads) {
-            thread.join();
-        }
-        if (problems.containsValue("")) {
-            problems.putAll(refusing);
-        }
-        for (String problem : problems.values()) {
-            if (!problem.isEmpty()) {
-                throw new IOException(problem);
+        isRunning = true;
+        try {
+            for (Thread thread : threads) {
+                thread.join();
             }
+        } finally {
+            isRunning = false;
+            threads.forEach(Thread::interrupt);
         }
+        if (problems.size() < threads.size()) {
+            refusing.forEach((node, words) -> problems.put(node, new IOException(words)));
+        }
+        if (!problems.isEmpty()) {
+            throw problems.values().iterator().next();
+        }
+    }
+
+    boolean isRunning() {
+        return isRunning;
     }
 
     /** Sends a read through each idle program, because a program's first request is often slow. */
@@ -211,10 +225,11 @@ final class ClientProbes {
     }
 
     /**
-     * Tries each {@link Probe} at one node. Retries reads and writes until the deadline. Returns
-     * what is wrong, or "".
+     * Tries each {@link Probe} at one node. Retries reads and writes until the deadline.
+     *
+     * @throws IOException with what is wrong
      */
-    private String probe(String node, long begin, long deadline) {
+    private void probe(String node, long begin, long deadline) throws IOException {
         long crashingSince = 0;
         long timeoutNanos = PROBE_NANOS;
         for (Probe probe : probes(node)) {
@@ -226,17 +241,18 @@ final class ClientProbes {
                 long now = System.nanoTime();
                 Problem crash = pool.takeProblem(node);
                 if (crash != null && crash.isLasting()) {
-                    return client + " " + crash.words();
+                    throw new IOException(client + " " + crash.words());
                 }
                 if (answer.type() == HistoryEvent.Type.OK) {
                     Value found = probe.found(answer.value());
                     if (!(found instanceof Value.Nil)) {
-                        return node
-                                + " returned "
-                                + Value.shown(found)
-                                + " for a key that was never written; the client must answer null"
-                                + " for a missing key, and the store must not hold data of an"
-                                + " earlier run";
+                        throw new IOException(
+                                node
+                                        + " returned "
+                                        + Value.shown(found)
+                                        + " for a key that was never written; the client must"
+                                        + " answer null for a missing key, and the store must not"
+                                        + " hold data of an earlier run");
                     }
                     if (probe.kind().equals("write")) {
                         firstWriteMillis.compareAndSet(-1, (now - begin) / 1_000_000);
@@ -253,16 +269,20 @@ final class ClientProbes {
                 }
                 crashingSince = crash == null ? 0 : crashingSince == 0 ? now : crashingSince;
                 if (crash != null && now - crashingSince > CRASHING_MILLIS * 1_000_000) {
-                    return crashed(node, crash);
+                    throw new IOException(crashed(node, crash));
                 }
                 boolean timedOut =
                         Ending.TIMED_OUT.isIn(answer.error()) || now - asked >= timeoutNanos;
                 timeoutNanos =
                         timedOut ? Math.min(PROBE_NANOS_MAX, 2 * timeoutNanos) : timeoutNanos;
                 if (now - deadline > 0) {
-                    return failure(node, probe, String.valueOf(answer.error()))
-                            + "; "
-                            + advice(timedOut, now - asked);
+                    String failure = failure(node, probe, String.valueOf(answer.error()));
+                    String advice = advice(timedOut, now - asked);
+                    throw timedOut
+                                    || now - asked > WAITED_NANOS
+                                    || Ending.REFUSED.isIn(answer.error())
+                            ? new UnservedException(failure, advice)
+                            : new IOException(failure + "; " + advice);
                 }
                 if (crash == null) {
                     errors.note(
@@ -281,11 +301,10 @@ final class ClientProbes {
                                             : PAUSE_MILLIS);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
-                    return "interrupted while the clients started";
+                    throw new IOException("interrupted while the clients started", e);
                 }
             }
         }
-        return "";
     }
 
     private String failure(String node, Probe probe, String error) {

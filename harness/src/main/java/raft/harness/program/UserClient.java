@@ -148,6 +148,11 @@ public final class UserClient {
         }
 
         @Override
+        public boolean isProbing() {
+            return programs.probes().isRunning();
+        }
+
+        @Override
         public Operator operator() {
             return new ClientOperator(
                     starter, folder.resolve("clients/admin"), programs.probes().initOk());

@@ -12,6 +12,7 @@ import raft.checker.model.Models;
 import raft.harness.faults.FaultKind;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
+import raft.harness.mit.MitSolution;
 import raft.harness.why.Change;
 import raft.harness.why.Diagnosis;
 import raft.harness.why.Facts;
@@ -255,12 +256,19 @@ public record Explained(
         if (arguments.contains("--bin")) {
             return Project.ofProgram(folder, value(arguments, "--bin"));
         }
-        return arguments.contains("--run") || arguments.contains("--compose")
-                ? Project.of(
-                        folder.resolve(value(arguments, "--workdir")),
-                        value(arguments, "--run"),
-                        value(arguments, "--client"))
-                : null;
+        if (!arguments.contains("--run") && !arguments.contains("--compose")) {
+            return null;
+        }
+        Path work = folder.resolve(value(arguments, "--workdir"));
+        String command = value(arguments, "--run");
+        try {
+            MitSolution solution = MitSolution.namedIn(command, work);
+            return solution == null
+                    ? Project.of(work, command, value(arguments, "--client"))
+                    : Project.ofFiles(work, solution.files());
+        } catch (IOException e) {
+            return Project.ofFiles(work, List.of()); // The source is gone.
+        }
     }
 
     private static String value(List<String> arguments, String option) {

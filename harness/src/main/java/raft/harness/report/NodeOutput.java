@@ -2,6 +2,7 @@ package raft.harness.report;
 
 import raft.harness.files.FileFormat;
 import raft.harness.files.OutputTimes;
+import raft.harness.judge.DeliveryRules;
 import raft.harness.judge.Traces;
 import raft.harness.report.NodeLane.LogLine;
 import raft.harness.why.Facts.Thrown;
@@ -119,6 +120,9 @@ final class NodeOutput {
     }
 
     private void see(String line, long offset) {
+        if (DeliveryRules.isReport(line)) {
+            return;
+        }
         recent.put(offset, line);
         if (recent.size() > 2 * TRACE_LINES_MAX) {
             long oldest = recent.firstKey();

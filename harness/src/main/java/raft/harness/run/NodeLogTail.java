@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Reads the nodes' logs, {@code nodes/ID/node.log}, while the nodes still write them. */
 final class NodeLogTail {
     /** If a node logs more than this between two reads, its oldest lines are left out. */
-    private static final int BYTES_MAX = 4 << 20;
+    private static final int BYTES_MAX = 16 << 20;
 
     private final Path nodes;
     private final Map<Path, Long> readBytes = new HashMap<>();
@@ -26,20 +28,25 @@ final class NodeLogTail {
     /** Returns the complete lines that were written since the last call. */
     List<String> newLines() throws IOException {
         List<String> lines = new ArrayList<>();
+        readNew((_, line) -> lines.add(line));
+        return lines;
+    }
+
+    /** Passes on each such line, after the name of its node. */
+    void readNew(BiConsumer<String, String> lines) throws IOException {
         if (Files.isDirectory(nodes)) {
             try (Stream<Path> folders = Files.list(nodes)) {
                 for (Path folder : folders.sorted().toList()) {
                     Path log = folder.resolve("node.log");
                     if (Files.exists(log)) {
-                        read(log, lines);
+                        read(log, line -> lines.accept(String.valueOf(folder.getFileName()), line));
                     }
                 }
             }
         }
-        return lines;
     }
 
-    private void read(Path log, List<String> lines) throws IOException {
+    private void read(Path log, Consumer<String> lines) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
             long from = Math.max(readBytes.getOrDefault(log, 0L), file.length() - BYTES_MAX);
             byte[] bytes = new byte[(int) (file.length() - from)];
@@ -50,7 +57,7 @@ final class NodeLogTail {
                 end--;
             }
             readBytes.put(log, from + end);
-            new String(bytes, 0, end, StandardCharsets.UTF_8).lines().forEach(lines::add);
+            new String(bytes, 0, end, StandardCharsets.UTF_8).lines().forEach(lines);
         }
     }
 }

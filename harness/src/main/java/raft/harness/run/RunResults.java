@@ -79,7 +79,8 @@ final class RunResults {
     }
 
     private long millisOf(Judgment broken) {
-        if (broken.millis() >= 0) {
+        // A run whose cluster did not start has no times.
+        if (broken.millis() >= 0 && (evidence.history() != null || evidence.startMillis() > 0)) {
             return broken.millis() - evidence.startMillis();
         }
         return broken.rule().equals(Rules.CRASH) ? millis(record.crashNanos) : -1;

@@ -1,5 +1,7 @@
 package raft.harness.run;
 
+import com.google.common.collect.Iterables;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
@@ -160,6 +162,7 @@ public final class TestRun {
     private final BooleanSupplier stopRequested;
     private final List<Gate> searchGates;
     private final Secrets secrets;
+    private final DeliveryWatch deliveries;
     private final List<Judgment> judgments = new ArrayList<>();
     private RunRecord record = new RunRecord();
     private Verdict.@Nullable Violation foundDuringRun;
@@ -199,6 +202,7 @@ public final class TestRun {
         this.plan = Objects.requireNonNullElse(settings.plan(), FaultPlan.NONE);
         this.drawsPlan = settings.plan() == null;
         this.folder = folder;
+        this.deliveries = new DeliveryWatch(folder.path(), policy.has(Trait.REPORTS_DELIVERIES));
         this.secrets = control.secrets;
         this.progress = line -> control.progress.accept(secrets.mask(line));
         this.events = control.events;
@@ -428,7 +432,8 @@ public final class TestRun {
                             work.settings.load().timeout().toMillis() * 1_000_000,
                             recoveryNanos() / 2);
         }
-        if (result.wrong().isEmpty()) {
+        // If the nodes have broken a rule, the client is not the suspect.
+        if (result.wrong().isEmpty() || cluster.messageProgress().breaksRule()) {
             return true;
         }
         Path saved = folder.path().resolve(SELF_TEST_FILE);
@@ -569,6 +574,7 @@ public final class TestRun {
                             public void observed(long timeNanos, List<NodeStatus> statuses)
                                     throws IOException {
                                 nodes.observed(record, timeNanos, statuses);
+                                var _ = deliveries.look();
                             }
 
                             @Override
@@ -578,7 +584,8 @@ public final class TestRun {
                         },
                         progress,
                         () -> {
-                            endedEarly = endedEarly || isOver.getAsBoolean();
+                            endedEarly =
+                                    endedEarly || isOver.getAsBoolean() || deliveries.isBroken();
                             return endedEarly || stopRequested.getAsBoolean();
                         },
                         episodes);
@@ -789,6 +796,7 @@ public final class TestRun {
 
     private @Nullable NodeLogs nodeLogs() {
         try {
+            addInOrder(deliveries.look());
             return NodeLogs.read(
                     folder.path(),
                     origin.logFailures(),
@@ -797,6 +805,20 @@ public final class TestRun {
         } catch (IOException | UncheckedIOException e) {
             fail("the nodes' logs could not be read: " + e.getMessage());
             return null;
+        }
+    }
+
+    /** The first broken rule of a run is taken for the cause of the others. */
+    private void addInOrder(List<Judgment> broken) {
+        for (Judgment one : broken) {
+            int at =
+                    Iterables.indexOf(
+                            judgments,
+                            other ->
+                                    other.isViolation()
+                                            && (other.millis() < 0
+                                                    || other.millis() > one.millis()));
+            judgments.add(at < 0 ? judgments.size() : at, one);
         }
     }
 

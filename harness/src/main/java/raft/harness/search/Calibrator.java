@@ -85,7 +85,11 @@ final class Calibrator {
             measureHeartbeat();
         }
         List<Long> elections = elections();
-        boolean canElect = cluster.nodes().size() >= 3 && cluster.whyNoLeader().isEmpty();
+        // A fault after a broken rule would only look like its cause.
+        boolean canElect =
+                cluster.nodes().size() >= 3
+                        && cluster.whyNoLeader().isEmpty()
+                        && !cluster.messageProgress().breaksRule();
         boolean wasSlow =
                 !record.faults().isEmpty()
                         && (elections.isEmpty()

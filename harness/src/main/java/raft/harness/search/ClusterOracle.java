@@ -23,6 +23,9 @@ import java.util.Objects;
 final class ClusterOracle implements Shrinker.Oracle {
     private static final int COUNTED_RUNS = 5;
 
+    /** A run without faults lasts this long on the nodes' clocks. */
+    private static final Duration CALM_TIME = Duration.ofSeconds(4);
+
     /** A run of the candidate with this index, and the finding if the run has shown it. */
     private record Attempt(int index, @Nullable Finding shown) {}
 
@@ -55,7 +58,9 @@ final class ClusterOracle implements Shrinker.Oracle {
 
     /** Returns the finding with its smallest plan, and with how often that plan fails. */
     Finding smallest() throws IOException, InterruptedException {
-        var _ = new Shrinker(this).fewerFaults(original.run().scenario().with(smallest));
+        if (!smallest.faults().isEmpty() && firstFailing(List.of(FaultPlan.NONE)) < 0) {
+            var _ = new Shrinker(this).fewerFaults(original.run().scenario().with(smallest));
+        }
         Finding once = counted(1);
         int rounds = PlanParts.rounds(smallest);
         Finding more =
@@ -82,13 +87,16 @@ final class ClusterOracle implements Shrinker.Oracle {
 
     @Override
     public int failing(List<Scenario> candidates) {
-        // A paced plan without faults would end at once.
-        List<FaultPlan> plans =
+        // The plan without faults was tried first.
+        return firstFailing(
                 candidates.stream()
                         .map(Scenario::plan)
                         .takeWhile(plan -> !plan.faults().isEmpty())
                         .map(plan -> PlanParts.only(plan, plan.faults()))
-                        .toList();
+                        .toList());
+    }
+
+    private int firstFailing(List<FaultPlan> plans) {
         try {
             for (Attempt one :
                     attempt(
@@ -111,6 +119,14 @@ final class ClusterOracle implements Shrinker.Oracle {
         return -1;
     }
 
+    /** A paced plan without faults would end at once. */
+    private Scenario scenario(FaultPlan plan) {
+        Scenario whole = original.run().scenario();
+        return plan.faults().isEmpty()
+                ? whole.with(FaultPlan.NONE).lasting(CALM_TIME.toNanos())
+                : whole.with(plan);
+    }
+
     /** Runs plans side by side. Returns the runs that came to their end in time. */
     private List<Attempt> attempt(List<FaultPlan> plans, Deadline deadline, boolean oneIsEnough)
             throws IOException, InterruptedException {
@@ -123,7 +139,7 @@ final class ClusterOracle implements Shrinker.Oracle {
                 int index = startedCount++;
                 var _ =
                         pool.replay(
-                                original.run().scenario().with(plans.get(index)),
+                                scenario(plans.get(index)),
                                 original,
                                 false,
                                 run -> {

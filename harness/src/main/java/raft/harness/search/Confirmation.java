@@ -56,7 +56,7 @@ final class Confirmation {
         Scenario whole = suspicion.run().scenario();
         List<List<PlannedFault>> episodes = suspicion.episodes();
         if (episodes.isEmpty()) {
-            return List.of(whole.lasting(time.toNanos()));
+            return List.of(whole.with(FaultPlan.NONE).lasting(time.toNanos()));
         }
         boolean isStall = suspicion.kind() == Finding.Kind.STALL;
         // Nodes that only answer late have not stalled.

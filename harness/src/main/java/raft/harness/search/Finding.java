@@ -8,12 +8,15 @@ import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
+import raft.harness.report.Explained;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
+import raft.harness.why.Diagnosis;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.stream.Stream;
 
 /**
  * The first thing that went wrong in a run.
@@ -37,6 +40,8 @@ public record Finding(
         LOST_WRITE("a lost or wrong write", true),
         BROKEN_RULE("a broken rule of Raft", true),
         CRASH("a crash", false),
+        /** The server leaves such a delivery out, so it causes no other finding. */
+        WRONG_DELIVERY("a wrong delivery", true),
         STALL("a stall", false),
         WRONG_ANSWER("a wrong answer", false),
         STALE_READ("a stale read", false);
@@ -95,6 +100,9 @@ public record Finding(
         if (rule.equals(Rules.DURABLE_WRITES)) {
             return Kind.LOST_WRITE;
         }
+        if (rule.equals(Rules.DELIVERY)) {
+            return Kind.WRONG_DELIVERY;
+        }
         return OF_PROCESSES.contains(rule)
                 ? Kind.CRASH
                 : rule.isLiveness() ? Kind.STALL : Kind.BROKEN_RULE;
@@ -113,8 +121,50 @@ public record Finding(
         return kind.countsAtAnySpeed || run.topSpeed() == 1;
     }
 
-    /** Returns the episodes of its run up to the one in which it showed. */
+    /** Returns whether the explanation of its run says that a node has forgotten something. */
+    boolean showsForgetting() {
+        if (rule.equals(Rules.PERSISTENT_STATE.name())) {
+            return true;
+        }
+        Explained explained = Explained.of(run.folder());
+        Diagnosis.WrongStep step = explained == null ? null : explained.diagnosis().step();
+        return step != null && step.rule().equals(Rules.PERSISTENT_STATE.name());
+    }
+
+    /**
+     * Returns when a rule broke or a node crashed; null for other findings, or if it is unknown.
+     */
+    private @Nullable Long stepMillis() {
+        return run.results().brokenRules().stream()
+                .filter(broken -> broken.rule().equals(rule) && kind != Kind.STALL)
+                .limit(1)
+                .map(Results.BrokenRule::millis)
+                .filter(millis -> millis != -1)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns whether it showed before the first request of its run. */
+    public boolean isOfStart() {
+        Long millis = stepMillis();
+        return run.results().operations() == 0 || (millis != null && millis < 0);
+    }
+
+    /** Returns the faults of its run, without those that began after the wrong step. */
+    public List<Results.FaultResult> faults() {
+        Long millis = stepMillis();
+        return run.results().faults().stream()
+                .filter(fault -> millis == null || fault.askedMillis() <= millis)
+                .toList();
+    }
+
+    /**
+     * Returns the episodes of its run up to the one in which it showed; none if no fault had begun.
+     */
     List<List<PlannedFault>> episodes() throws IOException {
+        if (faults().isEmpty()) {
+            return List.of();
+        }
         LongSummaryStatistics times = millis();
         List<List<PlannedFault>> all = PlanParts.episodes(run.scenario().plan());
         if (times.getCount() == 0 || all.isEmpty()) {
@@ -160,10 +210,7 @@ public record Finding(
                     .mapToLong(HistoryEvent::timeNanos)
                     .forEach(nanos -> times.accept(nanos / 1_000_000));
         } else {
-            results.brokenRules().stream()
-                    .filter(broken -> broken.rule().equals(rule) && broken.millis() >= 0)
-                    .limit(1)
-                    .forEach(broken -> times.accept(broken.millis()));
+            Stream.ofNullable(stepMillis()).forEach(times::accept);
         }
         return times;
     }

@@ -33,7 +33,9 @@ final class PlanParts {
 
     /** Returns how often one cluster should play a plan, because a run may pass by chance. */
     static int rounds(FaultPlan plan) {
-        return Math.clamp(FAULTS_PER_RUN / plan.faults().size(), 1, ROUNDS_MAX);
+        return plan.faults().isEmpty()
+                ? 1
+                : Math.clamp(FAULTS_PER_RUN / plan.faults().size(), 1, ROUNDS_MAX);
     }
 
     /** Returns the faults from each rest to the next. */

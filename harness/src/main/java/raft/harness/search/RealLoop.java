@@ -296,7 +296,9 @@ final class RealLoop implements SearchLoop {
                                     sure.words().lines().findFirst().orElse("")));
             pool.abortAll();
             triage.report(
-                    sure, pool.startsCheaply() ? Math.min(widthMax, parallelism.width() + 2) : 1);
+                    sure,
+                    pool.startsCheaply() ? Math.min(widthMax, parallelism.width() + 2) : 1,
+                    !sure.isOfStart() && generator.stormCount() > 0);
             budget = budget.plus(Duration.ofNanos(System.nanoTime() - sinceNanos));
             lookedSeconds = statistics.seconds();
         }

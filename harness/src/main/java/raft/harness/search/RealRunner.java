@@ -3,6 +3,7 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
+import raft.harness.cluster.UnservedException;
 import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
 import raft.harness.plan.Asked;
@@ -77,14 +78,25 @@ public final class RealRunner implements Runner {
         SubjectRun run =
                 new SubjectRun(subject, settings, first.options(), origin(members), labVersion);
         List<Path> folders = new ArrayList<>();
+        List<UnservedException> unserved = new ArrayList<>();
         WarmCluster warm = new WarmCluster(profile, first, more, conditions, handle);
         SubjectRun.Starter starter =
                 setup -> {
                     folders.add(setup.folder());
-                    return warm.start(subject, setup);
+                    try {
+                        return warm.start(subject, setup);
+                    } catch (UnservedException e) {
+                        unserved.add(e);
+                        throw e;
+                    }
                 };
         try (warm) {
             Results results = run.run(policy, starter, control(warm, handle));
+            // A second try would only wait as long again.
+            if (profile.startSeconds() == 0
+                    && unserved.stream().anyMatch(UnservedException::isSilent)) {
+                throw unserved.getFirst();
+            }
             if (warm.hasBegun() || !handle.isFinishing()) {
                 return new RunResult(
                         run.played(results),

@@ -90,6 +90,7 @@ public final class Search {
      */
     public static SearchResult run(Subject subject, SearchOptions options, SearchListener listener)
             throws IOException, InterruptedException {
+        options.waived = subject.policy().waived(options.waived);
         CampaignFolder.Parameters parameters = parameters(subject, options);
         tellUnusedFaults(subject, options, listener);
         List<SavedFailure> saved =

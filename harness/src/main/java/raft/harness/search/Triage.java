@@ -85,14 +85,22 @@ final class Triage {
     }
 
     private boolean isNews(Finding seen) {
-        Promise excuse = excuse(seen);
+        Promise needed = neededPromise(seen);
         return !endsSearch
                 && findings.stream().noneMatch(seen::isSame)
-                && (excuse == null || !waived.contains(excuse));
+                && (needed == null || !waived.contains(needed));
     }
 
-    /** Returns the promise without which the search would not meet a finding again, or null. */
+    /**
+     * Returns the promise that a finding breaks, so that a waiver takes it out of the way; or null.
+     */
     private static @Nullable Promise excuse(Finding finding) {
+        Promise needed = neededPromise(finding);
+        return needed != Promise.DURABILITY || finding.showsForgetting() ? needed : null;
+    }
+
+    /** Returns the promise without which the search would not have had this run, or null. */
+    private static @Nullable Promise neededPromise(Finding finding) {
         return switch (finding.kind()) {
             case STALE_READ -> Promise.FRESH_READS;
             case STALL -> Promise.PROGRESS;
@@ -124,14 +132,18 @@ final class Triage {
         return certain.pollFirst();
     }
 
-    /** No other run may be under way. */
-    void report(Finding sure, int width) throws IOException, InterruptedException {
+    /**
+     * No other run may be under way.
+     *
+     * @param hasBegun whether the search has had a storm. Before that, a finding does not end it
+     */
+    void report(Finding sure, int width, boolean hasBegun)
+            throws IOException, InterruptedException {
         Finding best = sure;
         long usual = options.shrinking == null ? SHRINK_SECONDS : options.shrinking.toSeconds();
         if (usual > 0
-                && sure.run().scenario().plan().faults().size() > 1
+                && !sure.run().scenario().plan().faults().isEmpty()
                 && !observer.isStopped()) {
-
             long seconds =
                     Math.clamp(
                             Math.round(STARTS_PER_SHRINKING * pool.startSeconds()),
@@ -147,7 +159,8 @@ final class Triage {
         unshrunk.put(best, sure);
         observer.found(best);
         Promise excuse = excuse(best);
-        endsSearch = options.failsFast || (!options.hasLimit() && excuse == null);
+        boolean isDeep = excuse == null && best.kind() != Finding.Kind.WRONG_DELIVERY;
+        endsSearch = options.failsFast || (!options.hasLimit() && isDeep && hasBegun);
         if (excuse != null && !endsSearch && !observer.isStopped()) {
             waived.add(excuse);
             observer.tell("the search goes on as with --waive " + Promise.labels(waived));

@@ -8,9 +8,12 @@ import raft.harness.compose.ComposedSystem;
 import raft.harness.docker.DockerCluster;
 import raft.harness.docker.engine.DockerOptions;
 import raft.harness.docker.engine.FaultTools;
+import raft.harness.files.FileWarnings;
 import raft.harness.files.ShellWords;
 import raft.harness.host.Forwarding;
 import raft.harness.messages.Names;
+import raft.harness.mit.MitBuild;
+import raft.harness.mit.MitSolution;
 import raft.harness.netns.LocalCluster;
 import raft.harness.netns.LocalHosts;
 import raft.harness.netns.LocalNode;
@@ -49,17 +52,23 @@ final class Command implements Subject {
     private final Path workingFolder;
     private final Installation lab;
     private final ConfigFiles files;
+
+    /** Not null if the command names a solution to MIT's labs. It brings its own client. */
+    private final @Nullable MitBuild build;
+
     private @Nullable Program compiledClient;
 
     Command(Choice choice, String command, Installation lab) throws IOException {
         this.choice = choice;
-        this.command = command;
         this.lab = lab;
         this.workingFolder =
                 Objects.requireNonNullElse(choice.workingFolder(), Path.of(""))
                         .toAbsolutePath()
                         .normalize();
+        this.build = mitBuild(choice, MitSolution.namedIn(command, workingFolder), lab);
+        this.command = build == null ? command : build.expand(command);
         String given = choice.client().port();
+        given = given == null && build != null ? MitBuild.PORT : given;
         if (given == null) {
             throw new IOException(
                     "--run needs --port, the port on which a node listens for clients, for example"
@@ -74,9 +83,30 @@ final class Command implements Subject {
         this.port = given;
         this.files = ConfigFiles.namedIn(options(), workingFolder);
         // These show mistakes before anything starts.
-        var _ = client(choice.client().find("--run", lab));
+        var _ = client(findClient());
         var _ = Names.find(List.of(workingFolder));
         var _ = localNodes(List.of("n1"));
+    }
+
+    private static @Nullable MitBuild mitBuild(
+            Choice choice, @Nullable MitSolution solution, Installation lab) throws IOException {
+        if (solution == null) {
+            return null;
+        }
+        if (choice.image() != null
+                || choice.client().program() != null
+                || !choice.client().builtIn().isEmpty()) {
+            throw new IOException(
+                    "{mit:…} runs on this machine with its own client; leave --image and the"
+                            + " options for clients out");
+        }
+        return new MitBuild(solution, lab.folder().resolve("kit/mit"));
+    }
+
+    private Program findClient() throws IOException {
+        return build == null
+                ? choice.client().find("--run", lab)
+                : new Program(List.of(build.client().toString()));
     }
 
     /** Returns the options that may have placeholders. */
@@ -94,7 +124,7 @@ final class Command implements Subject {
 
     private synchronized Program compiledClient() throws IOException {
         if (compiledClient == null) {
-            compiledClient = ClientCompiler.compiled(choice.client().find("--run", lab));
+            compiledClient = ClientCompiler.compiled(findClient());
         }
         return compiledClient;
     }
@@ -152,13 +182,28 @@ final class Command implements Subject {
     }
 
     @Override
-    public void prepare(List<String> members) {
+    public void prepare(List<String> members) throws IOException {
         var _ = localNodes(members);
+        if (build != null) {
+            build.run();
+            build.solution().unfinished().forEach(FileWarnings::warn);
+        }
+    }
+
+    @Override
+    public boolean hasClientProgram() {
+        return true;
     }
 
     @Override
     public Policy policy() {
         Policy plain = Policy.STORE.with(Policy.Trait.MEASURES_PACE, true);
+        if (build != null) {
+            return plain.withRelay()
+                    .with(Policy.Trait.TESTS_CLIENT, false)
+                    .with(Policy.Trait.REPORTS_DELIVERIES, true)
+                    .with(Policy.Trait.LACKS_PERSISTENCE, !build.solution().hasPersistence());
+        }
         return choice.image() == null ? plain.withRelay() : plain;
     }
 
@@ -174,6 +219,9 @@ final class Command implements Subject {
 
     @Override
     public Cluster start(Setup setup) throws IOException {
+        if (build != null) {
+            build.run();
+        }
         UserClient user = client(compiledClient());
         user.record(setup.folder(), setup.functions(), setup.progress());
         user.shareSecrets(setup.secrets());
@@ -186,9 +234,9 @@ final class Command implements Subject {
         long startupMillis =
                 Math.min(
                         setup.startupMillisMax(),
-                        choice.nodes().startup() == null
-                                ? STARTUP_MILLIS
-                                : choice.nodes().startupMillis());
+                        choice.nodes().startup() != null
+                                ? choice.nodes().startupMillis()
+                                : build == null ? STARTUP_MILLIS : MitBuild.STARTUP_MILLIS);
         if (choice.image() != null) {
             ComposedSystem services =
                     new ComposedSystem(
@@ -252,7 +300,7 @@ final class Command implements Subject {
 
     @Override
     public List<String> originWords() {
-        List<String> words = new ArrayList<>(List.of("--run", command));
+        List<String> words = new ArrayList<>(List.of("--run", written()));
         ShellWords.add(words, "--workdir", choice.workingFolder());
         words.addAll(choice.client().words());
         return words;
@@ -260,6 +308,10 @@ final class Command implements Subject {
 
     @Override
     public String identity() {
-        return "run " + workingFolder + " " + command;
+        return "run " + workingFolder + " " + written();
+    }
+
+    private String written() {
+        return Objects.requireNonNull(choice.run());
     }
 }

@@ -115,10 +115,21 @@ final class AppendSteps {
      * or null.
      */
     @Nullable Step ofFollower(String node) {
-        if (!isComplete(node)) {
-            return null;
-        }
-        Map<Entry, Long> arrivals = arrivals(node);
+        return isComplete(node) ? suspect(node, arrivals(node), Long.MIN_VALUE) : null;
+    }
+
+    /**
+     * As {@link #ofFollower}, but only for a recent commit index. A snapshot does not hide that.
+     */
+    @Nullable Step uncheckedCommit(String node) {
+        return suspect(node, null, untilNanos - RuleSteps.DELIVERY_LAG_NANOS);
+    }
+
+    /**
+     * @param arrivals null if they are not complete
+     */
+    private @Nullable Step suspect(
+            String node, @Nullable Map<Entry, Long> arrivals, long sinceNanos) {
         List<Event> own = logs.events().filter(event -> event.node().equals(node)).toList();
         NavigableMap<Long, Long> log = new TreeMap<>();
         Set<Entry> checked = new HashSet<>();
@@ -126,13 +137,16 @@ final class AppendSteps {
         int next = 0;
         for (Exchange exchange : messages.accepted()) {
             Sent answer = exchange.answer();
-            if (!answer.from().equals(node) || answer.nanos() >= untilNanos || !answer.isSure()) {
+            if (!answer.from().equals(node)
+                    || answer.nanos() >= untilNanos
+                    || answer.nanos() < sinceNanos
+                    || !answer.isSure()) {
                 continue;
             }
             for (; next < own.size() && own.get(next).nanos() <= answer.nanos(); next++) {
                 own.get(next).applyTo(log);
             }
-            Step step = mismatch(exchange, arrivals);
+            Step step = arrivals == null ? null : mismatch(exchange, arrivals);
             step = step != null ? step : beyond(exchange, log, checked);
             if (step != null
                     && (suspect == null || !Objects.equals(suspect.entry(), step.entry()))

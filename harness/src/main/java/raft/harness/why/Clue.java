@@ -11,11 +11,23 @@ import java.util.stream.Stream;
  * Something in source code that speaks for or against a place. Its pattern is for {@link
  * SourceFile#plain plain} text. In it, {@code <name>} stands for a word of Raft in its usual
  * spellings and in the program's own.
- *
- * @param isOfName whether it is about the function's name, and not about a line
  */
-record Clue(int weight, String pattern, boolean isOfName) {
-    static final String SAVES = "save|persist|stor(?:e|age)|sync|flush|write|journal|\\bwal";
+record Clue(int weight, String pattern, Scope scope) {
+    /** Where a clue must be, seen from the line in question. It is always in the same function. */
+    enum Scope {
+        FUNCTION_NAME,
+        SAME_LINE,
+        NEAR,
+        BEFORE,
+        JUST_AFTER,
+        /** From the lock before the line to the unlock after it. */
+        CRITICAL_SECTION
+    }
+
+    static final String LOCKS = "\\.r?lock\\(|\\.acquire\\(|with .*lock|synchronized";
+    static final String UNLOCKS = "^(?!defer).*(?:unlock|release)\\(";
+    private static final String SAVES =
+            "save|persist|stor(?:e|age)|sync|flush|write|journal|\\bwal";
     static final String NEXT_TERM =
             "<term> *(?:\\+= *1|\\+\\+|\\.increment)|<term>.*= .*<term>(?:\\(\\))? *\\+ *1";
     static final String MAJORITY = "majority|quorum|//? *2\\b|sort|>> *1|\\* *2\\b|median";
@@ -49,11 +61,29 @@ record Clue(int weight, String pattern, boolean isOfName) {
                     Map.entry("nothing", "none|null|nil|-1|undefined|false"));
 
     static Clue line(int weight, String pattern) {
-        return new Clue(weight, pattern, false);
+        return new Clue(weight, pattern, Scope.NEAR);
+    }
+
+    /** Returns this clue with another scope. */
+    Clue in(Scope other) {
+        return new Clue(weight, pattern, other);
+    }
+
+    /** A line that changes the state comes before the line that saves it. */
+    static Clue saves(int weight) {
+        return new Clue(weight, SAVES, Scope.JUST_AFTER);
+    }
+
+    /** The line fills in a message, and does not change the node. */
+    static Clue fillsMessage(int weight) {
+        return new Clue(
+                weight,
+                "^\\*?(?:\\w*reply|resp\\w*|res|\\w*args|req\\w*|msg)\\.\\w+ *=",
+                Scope.SAME_LINE);
     }
 
     static Clue function(int weight, String pattern) {
-        return new Clue(weight, pattern, true);
+        return new Clue(weight, pattern, Scope.FUNCTION_NAME);
     }
 
     /** A line compares something with this. */
@@ -67,11 +97,6 @@ record Clue(int weight, String pattern, boolean isOfName) {
                 weight,
                 "(?:(?:%s)(?:%s|\\.(?:set|put|store)\\()|\\b(?:set|update)(?:%s)\\()(?:%s)"
                         .formatted(variable, BEFORE_EQUALS, variable.replace(">", "Tail>"), value));
-    }
-
-    /** Returns whether this clue asks for a call that saves what the line has changed. */
-    boolean isOfSaving() {
-        return pattern.equals(SAVES);
     }
 
     /**

@@ -1,9 +1,13 @@
 package raft.harness.why;
 
 import static raft.harness.why.Clue.compares;
+import static raft.harness.why.Clue.fillsMessage;
 import static raft.harness.why.Clue.function;
 import static raft.harness.why.Clue.line;
+import static raft.harness.why.Clue.saves;
 import static raft.harness.why.Clue.sets;
+
+import raft.harness.why.Clue.Scope;
 
 import java.util.List;
 
@@ -54,7 +58,15 @@ enum Concern {
             5,
             sets(5, "<vote>", ".*(?:<nothing>|\"\")"),
             sets(-3, "<term>", ""),
-            function(-5, "init|new|constructor|load|recover"),
+            function(-5, "init|new|make|constructor|load|recover|readpersist"),
+            line(1, "follower")),
+    /** A helper such as becomeFollower may also be called within a term. */
+    UNGUARDED_CLEAR(
+            "clears the vote, and does not seem to ask for a higher term",
+            5,
+            sets(5, "<vote>", ".*(?:<nothing>|\"\")"),
+            line(-5, "term\\w*(?:\\(\\))? (?:[<>]|!=) .*term").in(Scope.BEFORE),
+            function(-5, "init|new|make|constructor|load|recover|readpersist"),
             line(1, "follower")),
     COUNT_VOTES(
             "counts votes",
@@ -73,6 +85,7 @@ enum Concern {
             7,
             sets(4, "<term>", "(?!.*\\+ *1)(?! *0\\b)"),
             line(4, "<term>.* [<>]=? .*<term>"),
+            fillsMessage(-6),
             line(1, "follower"),
             sets(1, "<vote>", ""),
             sets(1, "\\.<term>|currentterm", "")),
@@ -82,6 +95,7 @@ enum Concern {
             8,
             sets(4, "\\.<term>|currentterm", "(?!.*\\+ *1)(?! *0\\b)"),
             line(4, "<term>.* [<>]=? .*<term>"),
+            fillsMessage(-6),
             line(-4, "follower|stepdown")),
     BECOME_LEADER(
             "becomes the leader",
@@ -114,6 +128,22 @@ enum Concern {
             line(1, "<entries>"),
             compares(-4, "<prevLogTerm>"),
             sets(-1, "<match>", "")),
+    /** Another thread may raise the term between a check of the role and the next lock. */
+    UNCHECKED_SENDER(
+            "builds an append with the current term, and does not seem to check the role again",
+            10,
+            line(
+                    4,
+                    "(?:[:=({,] *|^)(?:\\w+\\.)+(?:get)?(?:current|curr?|my)?term\\w*(?:\\(\\))?"
+                            + " *(?:[,;})]|$)"),
+            line(4, "<prevLogIndex>.*(?::|=(?!=))|append\\w*(?:args|request)\\b *\\{"),
+            line(2, Clue.LOCKS).in(Scope.BEFORE),
+            line(1, "<next>"),
+            line(1, "heartbeat"),
+            fillsMessage(-1),
+            line(-8, "^reply\\.|^if\\b").in(Scope.SAME_LINE),
+            compares(-4, "args\\.(?:<prevLogTerm>)"),
+            line(-4, "\\bif\\b.*(?:leader\\b|<term>\\w* [!=]= )").in(Scope.CRITICAL_SECTION)),
     MATCH_CHECK(
             "checks the previous entry of an append",
             6,
@@ -198,19 +228,41 @@ enum Concern {
             line(3, "snapshot"),
             function(3, "snapshot"),
             line(1, "applied")),
+    INSTALL_SNAPSHOT(
+            "takes a snapshot of the leader",
+            7,
+            compares(3, "args\\.\\w*(?:last|snap)\\w*(?:index|idx)"),
+            function(4, "snap"),
+            line(1, "<commit>|applied"),
+            line(-4, "<next>")),
+    DELIVER_SNAPSHOT(
+            "delivers a snapshot",
+            4,
+            line(4, "snapshotvalid *[:=] *true"),
+            line(1, "<-"),
+            function(-1, "make|readpersist")),
+    DELIVER_COMMAND(
+            "delivers commands",
+            4,
+            line(4, "commandvalid *[:=] *true|applymsg\\{ *true"),
+            line(1, "<-"),
+            line(1, "applied")),
     UNSAVED_VOTE(
             "grants a vote, and does not seem to save it",
             7,
             sets(4, "<vote>", "(?!.*(?:<nothing>|\"\"|\\+ *1))"),
             compares(3, "<lastLogTerm>|<lastLogIndex>"),
             compares(2, "<vote>"),
-            line(-4, Clue.SAVES)),
+            saves(-4),
+            line(-4, "^defer .*(?:persist|save)")),
     UNSAVED_TERM(
             "takes over a term, and does not seem to save it",
             7,
             sets(4, "<term>", "(?!.*\\+ *1)(?! *0\\b)"),
             line(4, "<term>.* [<>]=? .*<term>"),
-            line(-4, Clue.SAVES)),
+            fillsMessage(-6),
+            saves(-4),
+            line(-4, "^defer .*(?:persist|save)")),
     UNSAVED_ENTRIES(
             "takes entries, and does not seem to save them",
             7,
@@ -220,7 +272,8 @@ enum Concern {
                             + " *\\+=| *= *append\\()"),
             line(3, "<prevLogTerm>|<prevLogIndex>"),
             function(-4, "init|load|recover|restore"),
-            line(-4, Clue.SAVES)),
+            saves(-4),
+            line(-4, "^defer .*(?:persist|save)")),
     UNSYNCED(
             "writes a file, perhaps without a sync",
             6,
@@ -232,7 +285,9 @@ enum Concern {
     SAVE(
             "saves the state",
             6,
-            line(3, "sync\\w*\\(|force\\(|flush|\\.write\\w*\\(|dump\\(|rename|replace\\("),
+            line(
+                    3,
+                    "sync\\w*\\(|force\\(|flush|\\.write\\w*\\(|dump\\(|rename|replace\\(|persister\\.save"),
             function(3, "save|persist|write|store"),
             line(1, "<term>|<vote>"),
             line(-4, "sock|conn|http|stdout")),
@@ -241,11 +296,17 @@ enum Concern {
             6,
             line(
                     3,
-                    "<term>[^=]*=(?!=).*(?:load|record|state|saved|read|decode|parse)|decode\\(.*<term>|loads\\(line"),
+                    "<term>[^=]*=(?!=).*(?:load|record|state|saved|read|decode|parse)|decode\\(.*<term>|loads\\(line|\\.decode\\(&"),
             function(3, "load|recover|restore|replay|readpersist"),
             line(3, "open\\(|readfile|readline|readall|readstring"),
             line(1, "<vote>"),
             line(1, "<log>")),
+    RESET_AFTER_LOAD(
+            "loads the state, and then seems to overwrite the term or the vote",
+            8,
+            line(4, "^(?:\\w+\\.)*(?:readpersist|(?:load|restore|recover)(?:state)?)\\("),
+            line(4, "(?:<vote>|currentterm) *=(?!=)|follower.*-1|(?:become|to)follower")
+                    .in(Scope.JUST_AFTER)),
     FRESH_STATE(
             "begins in term 0; a restart must restore the term instead",
             6,

@@ -59,6 +59,11 @@ public record Failure(
         return List.of(Rules.CRASH, Rules.PROGRAM, Rules.LOG_LINE).contains(rule);
     }
 
+    /** The server leaves such a delivery out, so it is the cause of no other failure. */
+    boolean isOfDelivery() {
+        return rule.equals(Rules.DELIVERY);
+    }
+
     /** Returns whether a node broke one of the rules that make Raft safe. */
     boolean isOfRaft() {
         return !rule.isLiveness() && !Rules.speaksForItself(rule);

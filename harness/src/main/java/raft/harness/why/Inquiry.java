@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 
 /** Finds the symptom of a failed run and the step behind it, and puts the diagnosis together. */
 public final class Inquiry {
+    public static final String DURING_START = "This happened during the start, without any fault.";
+
     private static final int POINTERS_MAX = 3;
     private static final int RULES_NAMED = 2;
     private static final int MESSAGES_AROUND = 8;
@@ -62,6 +64,7 @@ public final class Inquiry {
         Failure broken =
                 facts.failures().stream()
                         .filter(one -> one.isOfRaft() && !one.node().isEmpty())
+                        .filter(one -> !one.isOfDelivery() || failure.isOfDelivery())
                         .min(Comparator.comparingLong(Failure::toNanos))
                         .orElse(null);
         Call answer = symptom.answer();
@@ -80,7 +83,19 @@ public final class Inquiry {
                 RuleSteps.mayBeConsequence(broken)
                         ? new LogSteps(evidence, broken.toNanos()).find()
                         : null;
+        earlier = earlier != null ? earlier : beforeWrongCommand(broken);
         return earlier != null ? earlier : RuleSteps.of(evidence, broken);
+    }
+
+    /**
+     * Returns an append after which a follower may have applied an entry that was not committed.
+     */
+    private @Nullable Step beforeWrongCommand(Failure broken) {
+        return broken.rule().equals(Rules.STATE_MACHINE_SAFETY)
+                        && broken.proof().isEmpty()
+                        && !facts.coverage().reportsLog()
+                ? new AppendSteps(evidence, broken.toNanos()).uncheckedCommit(broken.node())
+                : null;
     }
 
     private @Nullable Step beforeCrash() {
@@ -188,6 +203,9 @@ public final class Inquiry {
 
     /** Most steps are wrong whatever the network does. Then an active fault is only noise. */
     private String situation() {
+        if (step != null && step.nanos() < 0) {
+            return DURING_START;
+        }
         if (step != null && step.ending() != null) {
             return step.ending().words() + ".";
         }

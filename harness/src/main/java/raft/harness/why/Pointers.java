@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds the places in a project that have a {@link Concern}, or that a stack trace names. */
 final class Pointers {
@@ -23,6 +24,9 @@ final class Pointers {
 
     /** A folder may hold several programs. */
     private static final double NAMED_BONUS = 2.5;
+
+    private static final Pattern LOCK = Pattern.compile(Clue.LOCKS);
+    private static final Pattern UNLOCK = Pattern.compile(Clue.UNLOCKS);
 
     private record Place(SourceFile file, Line line, double score) {}
 
@@ -81,14 +85,11 @@ final class Pointers {
         for (int i = 0; i < patterns.size(); i++) {
             Clue clue = concern.clues.get(i);
             Pattern pattern = patterns.get(i);
-            List<Line> near =
-                    clue.isOfSaving()
-                            ? near(file, line, 0, SAVING_REACH)
-                            : near(file, line, REACH, REACH);
             boolean fits =
-                    clue.isOfName()
+                    clue.scope() == Clue.Scope.FUNCTION_NAME
                             ? pattern.matcher(SourceFile.plain(line.function())).find()
-                            : near.stream().anyMatch(other -> pattern.matcher(other.code()).find());
+                            : within(clue.scope(), file, line).stream()
+                                    .anyMatch(other -> pattern.matcher(other.code()).find());
             score += fits ? clue.weight() : 0;
             score +=
                     fits && clue.weight() > 0 && pattern.matcher(line.code()).find()
@@ -96,6 +97,24 @@ final class Pointers {
                             : 0;
         }
         return score;
+    }
+
+    private static List<Line> within(Clue.Scope scope, SourceFile file, Line line) {
+        return switch (scope) {
+            case FUNCTION_NAME, SAME_LINE -> List.of(line);
+            case NEAR -> near(file, line, REACH, REACH);
+            case BEFORE -> near(file, line, 2 * REACH, 0);
+            case JUST_AFTER -> near(file, line, 0, SAVING_REACH);
+            case CRITICAL_SECTION ->
+                    Stream.concat(
+                                    until(LOCK, near(file, line, 2 * REACH, 0).reversed()),
+                                    until(UNLOCK, near(file, line, 0, SAVING_REACH)))
+                            .toList();
+        };
+    }
+
+    private static Stream<Line> until(Pattern end, List<Line> lines) {
+        return lines.stream().takeWhile(line -> !end.matcher(line.code()).find());
     }
 
     private static List<Line> near(SourceFile file, Line line, int before, int after) {
@@ -112,11 +131,7 @@ final class Pointers {
     /** Returns the innermost frame of a stack trace that lies in the project, or null. */
     @Nullable Pointer of(List<Frames.Frame> frames) {
         for (Frames.Frame frame : frames) {
-            Path path =
-                    files.stream()
-                            .filter(one -> !frame.isOfLibrary() && frame.sharedParts(one) > 0)
-                            .max(Comparator.comparingInt(frame::sharedParts))
-                            .orElse(null);
+            Path path = frame.isOfLibrary() ? null : frame.among(files, project.root());
             SourceFile file = path == null ? null : SourceFile.of(path, Project.text(path));
             if (file != null && frame.line() <= file.lines().size()) {
                 return pointer(file, file.lines().get(frame.line() - 1), "threw the exception");

@@ -20,8 +20,9 @@ import java.util.stream.Stream;
  *
  * @param named the files that the command of a node names
  * @param clients the files that the command of the client names
+ * @param hasOnlyNamed whether the named files are known to be all of the Raft
  */
-public record Project(Path folder, List<Path> named, List<Path> clients) {
+public record Project(Path folder, List<Path> named, List<Path> clients, boolean hasOnlyNamed) {
     private static final int VISITS_MAX = 20_000;
     private static final int DEPTH_MAX = 14;
     private static final long FILE_BYTES_MAX = 1 << 20;
@@ -45,7 +46,12 @@ public record Project(Path folder, List<Path> named, List<Path> clients) {
      * @param client starts the client, or is ""
      */
     public static Project of(Path folder, String command, String client) {
-        return new Project(folder, files(folder, command), files(folder, client));
+        return new Project(folder, files(folder, command), files(folder, client), false);
+    }
+
+    /** Returns a project whose Raft is exactly these files. */
+    public static Project ofFiles(Path folder, List<Path> files) {
+        return new Project(folder, files, List.of(), true);
     }
 
     /**
@@ -59,7 +65,7 @@ public record Project(Path folder, List<Path> named, List<Path> clients) {
                         .map(Path::getParent)
                         .findFirst()
                         .orElse(folder);
-        return new Project(home, named, List.of());
+        return new Project(home, named, List.of(), false);
     }
 
     private static List<Path> files(Path folder, String command) {
@@ -80,7 +86,9 @@ public record Project(Path folder, List<Path> named, List<Path> clients) {
 
     /** Returns all files of source code, the named ones first. */
     List<Path> files() {
-        return Stream.concat(named.stream(), walk().stream()).distinct().toList();
+        return hasOnlyNamed
+                ? named
+                : Stream.concat(named.stream(), walk().stream()).distinct().toList();
     }
 
     /** Reads the files that may hold a part of Raft. Those that cannot be read are left out. */
@@ -92,7 +100,9 @@ public record Project(Path folder, List<Path> named, List<Path> clients) {
                     bytes > BYTES_MAX || (clients.contains(file) && !named.contains(file))
                             ? ""
                             : text(file);
-            if ((isSource(file) || text.startsWith("#!")) && OF_RAFT.matcher(text).find()) {
+            if (hasOnlyNamed
+                    || ((isSource(file) || text.startsWith("#!"))
+                            && OF_RAFT.matcher(text).find())) {
                 sources.add(SourceFile.of(file, text));
                 bytes += text.length();
             }
@@ -113,8 +123,7 @@ public record Project(Path folder, List<Path> named, List<Path> clients) {
     private Set<Path> walk() {
         Set<Path> files = new TreeSet<>();
         try {
-            Path root = folder.toAbsolutePath().normalize();
-            Files.walkFileTree(root.resolve("."), Set.of(), DEPTH_MAX, new Collector(files));
+            Files.walkFileTree(root().resolve("."), Set.of(), DEPTH_MAX, new Collector(files));
         } catch (IOException e) {
             // The files that were found so far still count.
         }
@@ -154,9 +163,13 @@ public record Project(Path folder, List<Path> named, List<Path> clients) {
         }
     }
 
+    Path root() {
+        return folder.toAbsolutePath().normalize();
+    }
+
     /** Returns a file's path as the user knows it. */
     String shown(Path file) {
-        Path root = folder.toAbsolutePath().normalize();
+        Path root = root();
         return (file.startsWith(root) ? root.relativize(file) : file).toString();
     }
 }

@@ -21,10 +21,17 @@ import raft.harness.judge.Rules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Turns a rule that a judge found broken into a step, and decides where such mistakes are made. */
 final class RuleSteps {
     private static final long MILLI = 1_000_000;
+
+    /** A node delivers what a message has brought within about this time. */
+    static final long DELIVERY_LAG_NANOS = 500 * MILLI;
+
+    /** A race lets a deposed leader send a few appends to each node. */
+    private static final int STRAY_APPENDS_PER_NODE = 2;
 
     private static final Map<Rule, List<Concern>> USUAL =
             Map.ofEntries(
@@ -36,6 +43,7 @@ final class RuleSteps {
                             List.of(
                                     CLEAR_VOTE,
                                     Concern.UNRECORDED_VOTE,
+                                    Concern.UNGUARDED_CLEAR,
                                     GRANT_VOTE,
                                     Concern.START_ELECTION)),
                     Map.entry(Rules.ONE_LEADER, List.of(COUNT_VOTES, GRANT_VOTE)),
@@ -54,6 +62,12 @@ final class RuleSteps {
                     Map.entry(
                             Rules.STATE_MACHINE_SAFETY,
                             List.of(Concern.COMPARE_LOGS, FOLLOWER_COMMIT, COMMIT)),
+                    Map.entry(
+                            Rules.SNAPSHOT,
+                            List.of(
+                                    Concern.DELIVER_SNAPSHOT,
+                                    Concern.INSTALL_SNAPSHOT,
+                                    Concern.SNAPSHOT)),
                     Map.entry(Rules.SAME_STATE, List.of(APPLY, Concern.SNAPSHOT)),
                     Map.entry(Rules.ENTRY_IN_EACH_TERM, List.of(Concern.BECOME_LEADER)),
                     Map.entry(Rules.ANSWERS_AFTER_COMMIT, List.of(Concern.ANSWER_CLIENT)),
@@ -87,9 +101,18 @@ final class RuleSteps {
         List<Sent> proof = messages.numbered(failure.proof());
         this.nanos = (proof.isEmpty() ? failure.toNanos() : proof.getLast().nanos()) + MILLI - 1;
         this.shown =
-                failure.proof().isEmpty()
-                        ? messages.handledIn(node, failure.toNanos(), nanos)
-                        : proof;
+                failure.isOfDelivery()
+                        ? Stream.ofNullable(recentSnapshot()).toList()
+                        : failure.proof().isEmpty()
+                                ? messages.handledIn(node, failure.toNanos(), nanos)
+                                : proof;
+    }
+
+    private @Nullable Sent recentSnapshot() {
+        return messages.lastReceived(
+                node,
+                nanos,
+                sent -> sent.is(Kind.SNAPSHOT) && sent.arrivedNanos() > nanos - DELIVERY_LAG_NANOS);
     }
 
     static Step of(Evidence evidence, Failure failure) {
@@ -187,8 +210,14 @@ final class RuleSteps {
                                 ? Concern.UNSAVED_VOTE
                                 : Concern.UNSAVED_ENTRIES;
         return ending != null && ending.isPowerLoss()
-                ? List.of(unsaved, Concern.UNSYNCED, SAVE, LOAD, Concern.FRESH_STATE)
-                : List.of(unsaved, LOAD, Concern.FRESH_STATE, SAVE);
+                ? List.of(
+                        Concern.RESET_AFTER_LOAD,
+                        unsaved,
+                        Concern.UNSYNCED,
+                        SAVE,
+                        LOAD,
+                        Concern.FRESH_STATE)
+                : List.of(Concern.RESET_AFTER_LOAD, unsaved, LOAD, Concern.FRESH_STATE, SAVE);
     }
 
     private boolean lostEntries() {
@@ -200,14 +229,24 @@ final class RuleSteps {
         Rule rule = failure.rule();
         Role role = facts.role(node, nanos);
         long term = role == null ? Sent.NONE : role.term();
-        if (rule.equals(Rules.ELECTION)
-                && messages.areUnderstood()
-                && messages.lastSent(
-                                node,
-                                Long.MAX_VALUE,
-                                sent -> sent.is(Kind.VOTE_REQUEST) && sent.term() == term)
-                        == null) {
-            return List.of(Concern.KEPT_ROLE, ADOPT_TERM, COUNT_VOTES);
+        if (rule.equals(Rules.ELECTION) && messages.areUnderstood()) {
+            boolean endsWithAppend = !shown.isEmpty() && shown.getLast().is(Kind.APPEND);
+            long led = endsWithAppend ? shown.getLast().term() : term;
+            if (sentIn(led, Kind.VOTE_REQUEST) == 0) {
+                return ofUnelected(led);
+            }
+        }
+        if (rule.equals(Rules.UP_TO_DATE) && mayHaveTruncated()) {
+            return facts.failures().stream()
+                            .anyMatch(other -> other.rule().equals(Rules.ACKNOWLEDGED_ARE_KEPT))
+                    ? List.of(Concern.TRUNCATE, Concern.COMPARE_LOGS, GRANT_VOTE)
+                    : List.of(Concern.COMPARE_LOGS, Concern.TRUNCATE, GRANT_VOTE);
+        }
+        if (failure.isOfDelivery()) {
+            return ofDelivery();
+        }
+        if (rule.equals(Rules.STATE_MACHINE_SAFETY) && isUnseenInMessages()) {
+            return List.of(FOLLOWER_COMMIT, Concern.TRUNCATE, Concern.DELIVER_COMMAND, COMMIT);
         }
         if (rule.equals(Rules.TERMS) && shown.stream().anyMatch(sent -> sent.is(Kind.APPEND))) {
             return List.of(MATCH_CHECK, ADOPT_TERM);
@@ -220,6 +259,61 @@ final class RuleSteps {
             return List.of(LOAD, APPLY);
         }
         return USUAL.getOrDefault(rule, List.of());
+    }
+
+    /**
+     * Returns whether a shorter append may have cut the voter's log, so that its vote was right.
+     */
+    private boolean mayHaveTruncated() {
+        Sent acknowledged =
+                shown.stream().filter(sent -> sent.is(Kind.APPEND)).findFirst().orElse(null);
+        return acknowledged != null
+                && messages.lastReceived(
+                                node,
+                                nanos,
+                                sent ->
+                                        sent.is(Kind.APPEND)
+                                                && sent.term() == acknowledged.term()
+                                                && sent.arrivedNanos()
+                                                        >= acknowledged.arrivedNanos()
+                                                && sent.end() < acknowledged.end())
+                        != null;
+    }
+
+    private long sentIn(long term, Kind kind) {
+        return messages.stream()
+                .filter(sent -> sent.from().equals(node) && sent.is(kind) && sent.term() == term)
+                .count();
+    }
+
+    /** A node that leads without a candidacy has a faulty sender, or has not stepped down. */
+    private List<Concern> ofUnelected(long term) {
+        boolean stopped =
+                sentIn(term, Kind.APPEND) <= (long) STRAY_APPENDS_PER_NODE * facts.nodes().size();
+        return stopped
+                ? List.of(
+                        Concern.UNCHECKED_SENDER,
+                        Concern.KEPT_ROLE,
+                        Concern.SEND_APPEND,
+                        ADOPT_TERM)
+                : List.of(Concern.KEPT_ROLE, Concern.UNCHECKED_SENDER, ADOPT_TERM, COUNT_VOTES);
+    }
+
+    private List<Concern> ofDelivery() {
+        if (!shown.isEmpty()) {
+            return List.of(
+                    Concern.DELIVER_SNAPSHOT, Concern.DELIVER_COMMAND, Concern.INSTALL_SNAPSHOT);
+        }
+        return facts.restarted(node, nanos - 4 * DELIVERY_LAG_NANOS, nanos)
+                ? List.of(LOAD, Concern.DELIVER_COMMAND, Concern.DELIVER_SNAPSHOT)
+                : List.of(Concern.DELIVER_COMMAND, FOLLOWER_COMMIT, Concern.DELIVER_SNAPSHOT);
+    }
+
+    /** Wrong votes and a leader's wrong commits would have shown in the messages. */
+    private boolean isUnseenInMessages() {
+        return failure.proof().isEmpty()
+                && messages.areUnderstood()
+                && !facts.coverage().reportsLog();
     }
 
     /** A leader counts wrongly, or believes too much of a follower. */

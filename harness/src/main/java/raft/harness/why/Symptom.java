@@ -31,6 +31,8 @@ record Symptom(
     /** Each of them needs a look at all logs. */
     private static final int REFINED_MAX = 200;
 
+    private static final int RANK_OF_STALLS = 3;
+
     static Symptom of(Evidence evidence) {
         Facts facts = evidence.facts();
         if (!facts.wrongAnswers().isEmpty() && facts.failures().getFirst().isOfHistory()) {
@@ -47,9 +49,10 @@ record Symptom(
     }
 
     private static int rank(Failure failure) {
-        return failure.isOfHistory()
-                ? 0
-                : failure.rule().isLiveness() || !failure.hasMoment() ? 2 : 1;
+        if (failure.rule().isLiveness() || !failure.hasMoment()) {
+            return RANK_OF_STALLS;
+        }
+        return failure.isOfHistory() ? 0 : failure.isOfDelivery() ? 2 : 1;
     }
 
     private static Kind kind(Failure failure, @Nullable Call answer) {
@@ -69,7 +72,7 @@ record Symptom(
         }
         return failure.isOfProcess()
                 ? Kind.CRASH
-                : rank(failure) == 2 ? Kind.STALL : Kind.BROKEN_RULE;
+                : rank(failure) == RANK_OF_STALLS ? Kind.STALL : Kind.BROKEN_RULE;
     }
 
     private static @Nullable Call call(Facts facts) {

@@ -21,6 +21,9 @@ final class Network {
     /** The ends of a connection. The node with the lower number comes first. */
     private record Ends(Transcript.Port one, Transcript.Port other) {}
 
+    /** A call whose transport gives its request and its answer the same number. */
+    private record Call(ObservedNode caller, ObservedNode callee, long number) {}
+
     private final Decoders decoders;
     private final Transcript transcript;
     private final Map<Ends, Conversation> open = new Newest<>(OPEN_MAX);
@@ -29,7 +32,10 @@ final class Network {
     /** The earliest life of each node whose datagrams can still be on their way. */
     private final Map<ObservedNode, Integer> datagramLives = new HashMap<>();
 
+    private final Map<Call, Said> datagramCalls = new Newest<>(OPEN_MAX);
+
     private boolean hasOverflowed;
+    private boolean hasSeenPacket;
 
     Network(Decoders decoders, Transcript transcript) {
         this.decoders = decoders;
@@ -41,8 +47,13 @@ final class Network {
         datagramLives.put(node, node.life());
     }
 
+    boolean hasSeenPacket() {
+        return hasSeenPacket;
+    }
+
     /** Takes a packet, and returns what to do each time it arrives. */
     Runnable add(ObservedNode from, ObservedNode to, Packet packet) {
+        hasSeenPacket = true;
         Transcript.Port source = new Transcript.Port(from, packet.sourcePort());
         Transcript.Port destination = new Transcript.Port(to, packet.destinationPort());
         if (packet.protocol() == Packet.UDP) {
@@ -90,6 +101,7 @@ final class Network {
                                         message.label(),
                                         message.body(),
                                         packet.nanos / 1_000_000);
+                        pair(new Call(from, to.node(), message.exchange()), message, said);
                         onArrival.add(transcript.sent(said, message, to, false, packet.nanos));
                     }
 
@@ -100,5 +112,17 @@ final class Network {
                     }
                 });
         return () -> onArrival.forEach(Runnable::run);
+    }
+
+    /**
+     * @param asSent the call, if this message is its request
+     */
+    private void pair(Call asSent, Decoded message, Said said) {
+        if (message.part() == Decoded.Part.REQUEST && asSent.number >= 0) {
+            datagramCalls.put(asSent, said);
+        } else if (message.part() == Decoded.Part.ANSWER && asSent.number >= 0) {
+            said.answers(
+                    datagramCalls.remove(new Call(asSent.callee, asSent.caller, asSent.number)));
+        }
     }
 }

@@ -301,6 +301,11 @@ final class Relay implements Source, Carrier {
     }
 
     @Override
+    public boolean isReading() {
+        return reads;
+    }
+
+    @Override
     public void giveUp(String why) {
         synchronized (messages) {
             reads = false;

@@ -10,6 +10,9 @@ sealed interface Source extends AutoCloseable permits Taps, Relay {
     /** Waits until all packets so far have been read. */
     void catchUp();
 
+    /** Returns false after {@link #giveUp}. */
+    boolean isReading();
+
     /** Stops reading the packets. What they have shown so far stays valid. */
     void giveUp(String why);
 

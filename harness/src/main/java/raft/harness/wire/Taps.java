@@ -129,6 +129,11 @@ final class Taps implements Source {
     }
 
     @Override
+    public boolean isReading() {
+        return !isOver;
+    }
+
+    @Override
     public void giveUp(String why) {
         synchronized (lock) {
             if (isOver) {

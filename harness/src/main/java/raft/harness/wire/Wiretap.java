@@ -107,6 +107,13 @@ public final class Wiretap implements Eavesdropper {
     }
 
     @Override
+    public boolean hearsSilence() {
+        synchronized (messages) {
+            return nodes.size() > 1 && source.isReading() && !network.hasSeenPacket();
+        }
+    }
+
+    @Override
     public boolean mayRightlyStall() {
         synchronized (messages) {
             return hearsRaft()

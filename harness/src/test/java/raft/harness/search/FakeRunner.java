@@ -119,7 +119,10 @@ final class FakeRunner implements Runner {
 
     private ObjectNode results(Played played) {
         ObjectNode results =
-                JSON.createObjectNode().put("verdict", "valid").put("linearizability", "valid");
+                JSON.createObjectNode()
+                        .put("verdict", "valid")
+                        .put("linearizability", "valid")
+                        .put("operations", 1);
         Stream.of("reasons", "brokenRules", "gates", "leaders", "faults")
                 .forEach(results::putArray);
         played.scenario

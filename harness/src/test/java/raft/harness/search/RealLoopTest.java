@@ -96,12 +96,16 @@ final class RealLoopTest {
     }
 
     private static void breaks(Rule rule, ObjectNode results) {
+        breaks(rule, -1, results);
+    }
+
+    private static void breaks(Rule rule, long millis, ObjectNode results) {
         results.put("verdict", "violation");
         results.withArray("brokenRules")
                 .addObject()
                 .put("rule", rule.name())
                 .put("words", "")
-                .put("millis", -1);
+                .put("millis", millis);
     }
 
     private static void readsStale(ObjectNode results) {
@@ -171,7 +175,7 @@ final class RealLoopTest {
                             if (!run.conditions().waived().contains(Promise.FRESH_READS)) {
                                 readsStale(results);
                             } else if (run.has(FaultKind.KILL_ONE)) {
-                                breaks(Rules.TERMS, results);
+                                breaks(Rules.PERSISTENT_STATE, results);
                             }
                         });
 
@@ -182,6 +186,83 @@ final class RealLoopTest {
                 .containsExactlyInAnyOrder(Promise.FRESH_READS, Promise.DURABILITY);
         assertThat(runner.runs.getLast().scenario().plan().faults())
                 .noneMatch(fault -> fault.kind().restarts());
+    }
+
+    @Test
+    void restartsGoOnUnlessANodeHasForgottenSomething() throws Exception {
+        ClusterResults totals =
+                search(
+                        (run, results) -> {
+                            if (run.has(FaultKind.KILL_ONE)) {
+                                breaks(Rules.COMMIT_RULE, results);
+                            }
+                        });
+
+        assertThat(totals.findings())
+                .extracting(Finding::rule)
+                .containsExactly(Rules.COMMIT_RULE.name());
+        assertThat(totals.waived()).isEmpty();
+    }
+
+    @Test
+    void faultsAfterTheWrongStepAreDropped() throws Exception {
+        Finding finding =
+                search(
+                                (run, results) -> {
+                                    if (run.faultCount() > 2 && !run.isReplay()) {
+                                        breaks(Rules.ONE_VOTE, -16_000, results);
+                                    }
+                                })
+                        .findings()
+                        .getFirst();
+
+        assertThat(finding.isOfStart()).isTrue();
+        assertThat(finding.faults()).isEmpty();
+        assertThat(runner.runs)
+                .filteredOn(FakeRunner.Played::isReplay)
+                .isNotEmpty()
+                .allMatch(run -> run.faultCount() == 0);
+    }
+
+    @Test
+    void thePlanWithoutFaultsIsTriedFirst() throws Exception {
+        Finding finding =
+                search(
+                                (run, results) -> {
+                                    if (run.faultCount() > 5 || run.isReplay()) {
+                                        breaks(Rules.ONE_VOTE, results);
+                                    }
+                                })
+                        .findings()
+                        .getFirst();
+
+        assertThat(finding.run().scenario().plan().faults()).isEmpty();
+        assertThat(runner.runs)
+                .filteredOn(FakeRunner.Played::isReplay)
+                .allMatch(run -> run.faultCount() == 0);
+    }
+
+    @Test
+    void onlyADeepFindingOfAStormEndsASearchWithoutLimits() throws Exception {
+        runner =
+                new FakeRunner(
+                        folder,
+                        (run, results) -> {
+                            if (printed.isEmpty()) {
+                                breaks(Rules.ONE_VOTE, -16_000, results);
+                            } else if (run.faultCount() > 0) {
+                                breaks(
+                                        printed.size() == 1 ? Rules.DELIVERY : Rules.COMMIT_RULE,
+                                        results);
+                            }
+                        });
+
+        search(runner, 0, Duration.ofHours(1));
+
+        assertThat(printed)
+                .extracting(Finding::rule)
+                .containsExactly(
+                        Rules.ONE_VOTE.name(), Rules.DELIVERY.name(), Rules.COMMIT_RULE.name());
     }
 
     @Test

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -116,6 +117,82 @@ def ballot(self, m):
 
         assertThat(pointers("raft.go", GO, Map.of()).of(Concern.UNSAVED_VOTE).line()).isEqualTo(8);
         assertThat(pointers("raft.go", saved, Map.of()).of(Concern.UNSAVED_VOTE)).isNull();
+    }
+
+    @Test
+    void aSenderIsSuspectUnlessItChecksItsRoleUnderTheSameLock() throws IOException {
+        String sender =
+"""
+func (rf *Raft) send(peer int) {
+\trf.mu.Lock()
+\tif rf.role != Leader {
+\t\treturn
+\t}
+\tGAP
+\targs := AppendEntriesArgs{Term: rf.currentTerm, PrevLogIndex: rf.nextIndex[peer] - 1}
+\trf.mu.Unlock()
+}
+func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
+\tif args.Term < rf.currentTerm {
+\t\treply.Term = rf.currentTerm
+\t}
+}
+""";
+        Pointers right = pointers("raft.go", sender.replace("GAP", ""), Map.of());
+        assertThat(right.of(Concern.UNCHECKED_SENDER)).isNull();
+        assertThat(right.of(Concern.KEPT_ROLE)).isNull();
+
+        String racy = sender.replace("GAP", "rf.mu.Unlock()\n\trf.mu.Lock()");
+        assertThat(pointers("raft.go", racy, Map.of()).of(Concern.UNCHECKED_SENDER).place())
+                .isEqualTo("raft.go:8 send()");
+    }
+
+    @Test
+    void aNewLeaderThatClearsItsVoteIsFound() throws IOException {
+        String text =
+"""
+func (rf *Raft) observe(term int) {
+\tif term > rf.currentTerm {
+\t\trf.currentTerm = term
+\t\trf.votedFor = -1
+\t}
+}
+func (rf *Raft) becomeLeader() {
+\trf.votedFor = -1
+}
+""";
+        Pointers pointers = pointers("raft.go", text, Map.of());
+
+        assertThat(Stream.of(Concern.CLEAR_VOTE, Concern.UNGUARDED_CLEAR).map(pointers::of))
+                .allMatch(pointer -> pointer.place().equals("raft.go:8 becomeLeader()"));
+    }
+
+    @Test
+    void aFileWithTheNameOfAFrameIsNotEnough() throws IOException {
+        Files.writeString(folder.resolve("server.go"), GO);
+        Pointers pointers = pointers("kv/rsm/server.go", GO, Map.of());
+
+        for (String other : List.of(folder + "/raftlab/server.go", "raftlab/server.go")) {
+            assertThat(pointers.of(Frames.of("\t" + other + ":3 +0x1d"))).as(other).isNull();
+        }
+        for (String own :
+                List.of(
+                        folder + "/kv/rsm/server.go",
+                        "/app/kv/rsm/server.go",
+                        "module/rsm/server.go")) {
+            assertThat(pointers.of(Frames.of("\t" + own + ":3 +0x1d")).file())
+                    .isEqualTo("kv/rsm/server.go");
+        }
+    }
+
+    @Test
+    void aFrameOfJavaIsMatchedByItsPackage() throws IOException {
+        var _ = pointers("a/Node.java", "package shop.a;\n" + JAVA, Map.of());
+        Pointers pointers = pointers("b/Node.java", "package shop.b;\n" + JAVA, Map.of());
+
+        assertThat(pointers.of(Frames.of("\tat shop.b.Node$Vote.lambda$run$0(Node.java:4)")).file())
+                .isEqualTo("b/Node.java");
+        assertThat(pointers.of(Frames.of("\tat io.library.Node.run(Node.java:4)"))).isNull();
     }
 
     @Test

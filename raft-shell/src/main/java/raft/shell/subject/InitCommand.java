@@ -11,6 +11,7 @@ import raft.harness.files.FileFormat;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Overheard;
 import raft.harness.messages.Names;
+import raft.harness.mit.MitSolution;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.live.UsageException;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -32,9 +34,10 @@ import java.util.stream.Stream;
         mixinStandardHelpOptions = true,
         header = "Write a client and an options file for your project",
         description =
-                "Write raft.options and a client into the current folder, for you to fill in. After"
-                    + " a run whose messages the lab did not understand, draft raft.names. Existing"
-                    + " files stay as they are.",
+                "Write raft.options and a client into the current folder, for you to fill in. A"
+                    + " solution to MIT's Raft lab needs nothing more. After a run whose messages"
+                    + " the lab did not understand, draft raft.names. Existing files stay as they"
+                    + " are.",
         footer = {
             "Examples:",
             "  raft init",
@@ -86,6 +89,9 @@ public final class InitCommand implements Callable<Integer> {
                     Home.PROJECT_FILE
                             + " exists already; edit it, or remove it and run 'init' again");
         }
+        if (run == null && port == null && compose == null && !java && nameSolution(out)) {
+            return ExitStatus.VALID;
+        }
         // Many projects have a client of their own.
         String client =
                 java ? JAVA_CLIENT : Files.exists(Path.of(CLIENT)) ? "raftlab_" + CLIENT : CLIENT;
@@ -116,6 +122,41 @@ public final class InitCommand implements Callable<Integer> {
         out.println("Then run: " + ShellWords.lab("test"));
         out.flush();
         return ExitStatus.VALID;
+    }
+
+    /** Writes the options for a solution to MIT's labs. Returns false if the project has none. */
+    private static boolean nameSolution(PrintWriter out) throws IOException {
+        Path here = Path.of("").toAbsolutePath();
+        List<String> folders =
+                MitSolution.below(here).stream()
+                        .map(one -> here.relativize(one.folder()).toString())
+                        .map(folder -> folder.isEmpty() ? "." : folder)
+                        .toList();
+        if (folders.isEmpty()) {
+            return false;
+        }
+        Files.writeString(
+                Path.of(Home.PROJECT_FILE),
+                """
+                %s
+                # The lab builds this package before each command; see docs/mit.md.
+                --run %s
+                """
+                        .formatted(
+                                FileFormat.OPTIONS.comment(),
+                                ShellWords.quoted("{mit:" + folders.getFirst() + "}")),
+                StandardOpenOption.CREATE_NEW);
+        out.println(
+                "wrote "
+                        + Home.PROJECT_FILE
+                        + " for the Raft of MIT's labs in "
+                        + folders.getFirst());
+        if (folders.size() > 1) {
+            out.println("To test " + folders.get(1) + " instead, change the folder in that file.");
+        }
+        out.println("Then run: " + ShellWords.lab("search"));
+        out.flush();
+        return true;
     }
 
     /** Copies the draft of names from the latest run. Returns false if that run has none. */

@@ -285,7 +285,9 @@ final class MatrixOptions {
                 .filter(
                         name ->
                                 !name.equals("kill")
-                                        || !waive.waived().contains(Promise.DURABILITY))
+                                        || !subject.policy()
+                                                .waived(waive.waived())
+                                                .contains(Promise.DURABILITY))
                 .map(name -> name.equals("all") ? all : name)
                 .toList();
     }

@@ -19,6 +19,7 @@ import raft.harness.search.SearchResult;
 import raft.harness.search.SearchVerdict;
 import raft.harness.search.Showed;
 import raft.harness.shards.ShardFolders;
+import raft.harness.why.Inquiry;
 import raft.shell.view.DiagnosisView;
 import raft.shell.view.TextLines;
 
@@ -43,6 +44,9 @@ final class SearchReport {
         Explained explained = TestOutput.explained(finding.run().results(), command.getErr());
         if (explained == null) {
             say(out, "  ", finding.words());
+            if (finding.isOfStart()) {
+                say(out, "  ", Inquiry.DURING_START);
+            }
         } else {
             DiagnosisView view = new DiagnosisView(explained.diagnosis(), columns() - 2);
             Stream.concat(view.firstScreen().stream(), view.rawProof().stream())
@@ -198,7 +202,11 @@ final class SearchReport {
 
     private static void printFaults(Finding finding, PrintWriter out) {
         Scenario scenario = finding.run().scenario();
-        int count = scenario.plan().faults().size() / finding.rounds();
+        List<Results.FaultResult> begun = finding.faults();
+        int count =
+                finding.failedCount() > 0 && !begun.isEmpty()
+                        ? scenario.plan().faults().size() / finding.rounds()
+                        : begun.size();
         say(
                 out,
                 "  ",
@@ -208,7 +216,7 @@ final class SearchReport {
                         + " on "
                         + scenario.options().nodeCount()
                         + " nodes"
-                        + (finding.rounds() > 1
+                        + (finding.rounds() > 1 && count > 0
                                 ? ", played " + finding.rounds() + " times in a row,"
                                 : "")
                         + (finding.failedCount() > 0
@@ -233,10 +241,7 @@ final class SearchReport {
                             + " rare timing.");
         }
         if (count <= FAULTS_SHOWN_MAX) {
-            for (Results.FaultResult fault :
-                    finding.run().results().faults().stream()
-                            .filter(one -> one.id() <= count)
-                            .toList()) {
+            for (Results.FaultResult fault : begun.stream().limit(count).toList()) {
                 out.println(
                         TextLines.fit(
                                 String.format(

@@ -181,6 +181,9 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
                                 : SubjectOptions.subject(
                                         sockets.choice(null, bug).withCluster("sim"));
         SearchOptions options = options(subject, root);
+        if (run != null) {
+            run.prepare(List.of("n1"));
+        }
         try (Stopping stop =
                 subject.isVirtual()
                         ? Stopping.bySignal(command.getErr())

@@ -1,0 +1,55 @@
+package raft.harness.mit;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A file of Go.
+ *
+ * @param text one character for each byte, so that a copy has the same bytes
+ * @param code the text without comments
+ */
+record GoFile(Path path, String text, String code) {
+    private static final Pattern STRING_OR_COMMENT =
+            Pattern.compile(
+                    "(\"(?:[^\"\\\\\\n"
+                            + "]|\\\\.)*+\"|`[^`]*+`|'(?:[^'\\\\\\n"
+                            + "]|\\\\.)++')|//[^\\n"
+                            + "]*+|/\\*(?s:.*?)\\*/");
+
+    /** Returns the files that a build of a folder compiles: no tests, and no backups of editors. */
+    static List<GoFile> in(Path folder) throws IOException {
+        List<GoFile> files = new ArrayList<>();
+        try (Stream<Path> all = Files.list(folder)) {
+            for (Path path : all.sorted().toList()) {
+                String name = String.valueOf(path.getFileName());
+                if (name.matches("[^._].*(?<!_test)\\.go") && Files.isRegularFile(path)) {
+                    String text = Files.readString(path, StandardCharsets.ISO_8859_1);
+                    files.add(
+                            new GoFile(
+                                    path, text, STRING_OR_COMMENT.matcher(text).replaceAll("$1")));
+                }
+            }
+        }
+        return files;
+    }
+
+    boolean has(Pattern pattern) {
+        return pattern.matcher(code).find();
+    }
+
+    /** Returns the first group of the first match in the code, or null. */
+    @Nullable String first(Pattern pattern) {
+        Matcher found = pattern.matcher(code);
+        return found.find() ? found.group(1) : null;
+    }
+}

@@ -1,0 +1,217 @@
+package raft.harness.mit;
+
+import raft.harness.files.FileTools;
+import raft.harness.files.ShellWords;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Compiles a {@link MitSolution} into a node and a client, without a change to the user's files.
+ *
+ * <p>An {@link Overlay} replaces the course's RPC and persister with those of kit/mit, and hides
+ * the course's test harness. It also puts a yield before each lock of the user's code, on the same
+ * line, so that all line numbers stay right.
+ */
+public final class MitBuild {
+    /** The port for clients. Each node has its own address. */
+    public static final String PORT = "8000";
+
+    /** The course demands a leader within 5 s. */
+    public static final long STARTUP_MILLIS = 10_000;
+
+    private static final String NODE = "raftlab-node";
+    private static final String CLIENT = "raftlab-client";
+
+    private static final Pattern PACKAGE = Pattern.compile("\\bpackage\\s+(\\w+)");
+    private static final Pattern RPC_IMPORT = Pattern.compile("\"((?:[^\"\\s]+/)?labrpc)\"");
+    private static final Pattern TESTER_IMPORT = Pattern.compile("\"((?:[^\"\\s]+/)?tester1)\"");
+    private static final Pattern LOCK =
+            Pattern.compile("(?m)^[ \\t]*+(?=[\\w.]+\\.R?Lock\\(\\)[ \\t]*+(?://|;|$))");
+
+    /** Constants and small functions of the course that solutions use, such as clone. */
+    private static final Pattern CONSTANT =
+            Pattern.compile("(?m)^(?:const |\\t)(\\w+) += (\\d+)\\s*$");
+
+    /** A function without a selector needs no import. */
+    private static final Pattern HELPER =
+            Pattern.compile("(?m)^func (\\w+)\\((?:(?!^})[^.]|\\.{3})*+}");
+
+    private static final String GLUE =
+            """
+            package %s
+
+            import raftlabRPC "%s"
+
+            func raftlabYield() { raftlabRPC.Yield() }
+
+            %s
+            """;
+
+    private static final String MAIN =
+            """
+            package main
+
+            import labrpc "%s"
+            import raft "%s"
+
+            func main() { labrpc.Serve(raft.Make) }
+            """;
+
+    private final MitSolution solution;
+    private final Path kit;
+    private final Path scratch;
+    private boolean isBuilt;
+
+    /**
+     * @param kit the folder kit/mit of the lab
+     */
+    public MitBuild(MitSolution solution, Path kit) throws IOException {
+        this.solution = solution;
+        this.kit = kit;
+        this.scratch = FileTools.temporaryFolder("raft-mit");
+    }
+
+    public MitSolution solution() {
+        return solution;
+    }
+
+    /** Returns a command of {@code --run} with the node's command for its placeholder. */
+    public String expand(String command) {
+        String node =
+                ShellWords.quoted(scratch.resolve(NODE).toString())
+                        + " -index {index} -hosts {all:{host}} -port {port} -data {data}"
+                        + " -snapshots="
+                        + solution.hasSnapshots();
+        return MitSolution.PLACEHOLDER.matcher(command).replaceAll(Matcher.quoteReplacement(node));
+    }
+
+    /** Returns the path of the client. It exists after {@link #run}. */
+    public Path client() {
+        return scratch.resolve(CLIENT);
+    }
+
+    /**
+     * Builds both programs, unless this object has done so.
+     *
+     * @throws IOException for the user, with the compiler's own words
+     */
+    public synchronized void run() throws IOException {
+        if (isBuilt) {
+            return;
+        }
+        String rpc = solution.first(RPC_IMPORT);
+        if (rpc == null) {
+            throw new IOException(
+                    solution.folder()
+                            + " does not import labrpc; use the course's package for RPC");
+        }
+        Overlay overlay = new Overlay(scratch);
+        try {
+            GoTool go =
+                    new GoTool(
+                            GoTool.usualSearchPath(),
+                            solution.folder(),
+                            scratch,
+                            rpc.startsWith("."));
+            replacePackages(go, overlay, rpc);
+            adaptSolution(overlay, rpc);
+            addPrograms(go, overlay, rpc);
+            var _ =
+                    go.run(
+                            "build",
+                            "-overlay=" + overlay.write(),
+                            "-o=" + scratch + "/",
+                            "./" + NODE,
+                            "./" + CLIENT);
+        } catch (GoTool.FailedException e) {
+            throw new IOException(
+                    "Go cannot build your Raft:\n"
+                            + overlay.withOriginalPaths(String.valueOf(e.getMessage())),
+                    e);
+        }
+        // Under sudo, the programs run as another user.
+        for (String program : List.of(NODE, CLIENT)) {
+            Files.setPosixFilePermissions(
+                    scratch.resolve(program), PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        isBuilt = true;
+    }
+
+    private void replacePackages(GoTool go, Overlay overlay, String rpc) throws IOException {
+        overlay.replace(Path.of(find(go, rpc, "Dir")), kit.resolve("labrpc"));
+        String tester = solution.first(TESTER_IMPORT);
+        if (tester != null) {
+            overlay.replace(Path.of(find(go, tester, "Dir")), kit.resolve("tester"));
+        } else {
+            String persister =
+                    Files.readString(
+                            kit.resolve("tester/persister.go"), StandardCharsets.ISO_8859_1);
+            overlay.put(
+                    solution.folder().resolve("raftlab_persister.go"),
+                    PACKAGE.matcher(persister).replaceFirst("package " + packageName()));
+        }
+    }
+
+    /** Returns a field of a package. Its imports need not be there. */
+    private static String find(GoTool go, String importPath, String field) throws IOException {
+        return go.run("list", "-find", "-f={{." + field + "}}", importPath).strip();
+    }
+
+    private String packageName() {
+        return Objects.requireNonNullElse(solution.first(PACKAGE), "raft");
+    }
+
+    private void adaptSolution(Overlay overlay, String rpc) throws IOException {
+        solution.ofCourse().forEach(file -> overlay.hide(file.path()));
+        for (GoFile file : solution.own()) {
+            if (file.has(LOCK)) {
+                overlay.put(
+                        file.path(), LOCK.matcher(file.text()).replaceAll("$0raftlabYield(); "));
+            }
+        }
+        overlay.put(
+                solution.folder().resolve("raftlab_glue.go"),
+                GLUE.formatted(packageName(), rpc, borrowed()));
+    }
+
+    /** Returns the declarations in the hidden files that the user's code needs. */
+    private String borrowed() {
+        String code =
+                solution.ofCourse().stream().map(GoFile::code).collect(Collectors.joining("\n"));
+        return CONSTANT.matcher(code)
+                        .results()
+                        .filter(this::isUsed)
+                        .map(one -> "const %s = %s\n".formatted(one.group(1), one.group(2)))
+                        .distinct()
+                        .collect(Collectors.joining())
+                + HELPER.matcher(code)
+                        .results()
+                        .filter(this::isUsed)
+                        .map(MatchResult::group)
+                        .collect(Collectors.joining("\n"));
+    }
+
+    private boolean isUsed(MatchResult declaration) {
+        return solution.has(Pattern.compile("(?<![\\w.])" + declaration.group(1) + "\\b"));
+    }
+
+    private void addPrograms(GoTool go, Overlay overlay, String rpc) throws IOException {
+        boolean isRelative = rpc.startsWith(".");
+        overlay.put(
+                solution.folder().resolve(NODE).resolve("raftlab_main.go"),
+                isRelative
+                        ? MAIN.formatted("../" + rpc, "..")
+                        : MAIN.formatted(rpc, find(go, ".", "ImportPath")));
+        overlay.replace(solution.folder().resolve(CLIENT), kit.resolve("client"));
+    }
+}
