@@ -18,7 +18,7 @@ type raft interface {
 }
 
 type persister interface {
-	Open(folder string) error
+	RaftlabOpen(folder string) error // The lab adds this method, which opens the DiskLock.
 	ReadSnapshot() []byte
 }
 
@@ -44,7 +44,7 @@ func Serve(makeRaft interface{}) {
 		exitOn(fmt.Errorf("Make has %d parameters; give it the four of the course", maker.Type().NumIn()))
 	}
 	disk := reflect.New(maker.Type().In(2).Elem())
-	exitOn(disk.Interface().(persister).Open(*folder))
+	exitOn(disk.Interface().(persister).RaftlabOpen(*folder))
 	// Make may already save something else.
 	state := newStore(disk.Interface().(persister).ReadSnapshot())
 

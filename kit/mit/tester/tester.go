@@ -1,7 +1,5 @@
-// Package tester takes the place of the package tester1 in MIT's labs. It has what a solution may use.
+// Package tester takes the place of the package tester1 in MIT's labs. Only the file with the Persister stays.
 package tester
-
-func MakePersister() *Persister { return &Persister{} }
 
 // Annotations go to the course's own report, so these functions do nothing.
 

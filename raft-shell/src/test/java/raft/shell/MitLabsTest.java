@@ -54,6 +54,24 @@ final class MitLabsTest {
             }
             """;
 
+    private static final String PERSISTER =
+            """
+            import "sync"
+
+            type Persister struct {
+            \tmu                  sync.Mutex
+            \traftstate, snapshot []byte
+            }
+
+            func (ps *Persister) ReadRaftState() []byte { return ps.raftstate }
+            func (ps *Persister) ReadSnapshot() []byte  { return ps.snapshot }
+            func (ps *Persister) Save(state, snapshot []byte) {
+            \tps.mu.Lock()
+            \tps.raftstate, ps.snapshot = state, snapshot
+            \tps.mu.Unlock()
+            }
+            """;
+
     @TempDir private Path folder;
     private Path project;
     private String node;
@@ -66,9 +84,8 @@ final class MitLabsTest {
         node = Files.readString(Path.of("src/test/resources/mit/raft.go"));
         write("src/go.mod", "module course\n\ngo 1.15\n");
         write("src/labrpc/labrpc.go", "package labrpc\n\ntype ClientEnd struct{}\n");
-        write(
-                "src/tester1/persister.go",
-                "package tester\n\nimport _ \"example.invalid/checker\"\n");
+        write("src/tester1/config.go", "package tester\n\nimport _ \"example.invalid/checker\"\n");
+        write("src/tester1/persister.go", "package tester\n" + PERSISTER);
         write("src/raftapi/api.go", "package raftapi\n\n" + API);
         write("src/raft1/server.go", HARNESS);
         write("src/raft1/raft.go", node);
@@ -207,7 +224,8 @@ final class MitLabsTest {
     @Test
     void theOldLayoutWorksWithoutAModuleAndWithoutPersistence() throws IOException {
         Files.delete(project.resolve("src/go.mod"));
-        write("src/raft/persister.go", HARNESS.replace("rfsrv", "Persister"));
+        write("src/raft/config.go", HARNESS);
+        write("src/raft/persister.go", "package raft\n" + PERSISTER);
         write(
                 "src/raft/raft.go",
                 node.replaceAll(
@@ -236,7 +254,7 @@ final class MitLabsTest {
     @Test
     void theAdapterKeepsTheCoursesContract() throws Exception {
         ProcessBuilder builder =
-                new ProcessBuilder("go", "test", "-vet=off", "./labrpc", "./tester")
+                new ProcessBuilder("go", "test", "-vet=off", "./labrpc")
                         .directory(CommandRun.HOME.resolve("kit/mit").toFile())
                         .redirectErrorStream(true);
         builder.environment().put("CGO_ENABLED", "0");

@@ -4,7 +4,6 @@ import raft.harness.files.FileTools;
 import raft.harness.files.ShellWords;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,9 +17,9 @@ import java.util.stream.Collectors;
 /**
  * Compiles a {@link MitSolution} into a node and a client, without a change to the user's files.
  *
- * <p>An {@link Overlay} replaces the course's RPC and persister with those of kit/mit, and hides
- * the course's test harness. It also puts a yield before each lock of the user's code, on the same
- * line, so that all line numbers stay right.
+ * <p>An {@link Overlay} replaces the course's RPC with that of kit/mit, makes its persister
+ * durable, and hides the course's test harness. It also puts a yield before each lock of the user's
+ * code, on the same line, so that all line numbers stay right.
  */
 public final class MitBuild {
     /** The port for clients. Each node has its own address. */
@@ -38,7 +37,11 @@ public final class MitBuild {
     private static final Pattern LOCK =
             Pattern.compile("(?m)^[ \\t]*+(?=[\\w.]+\\.R?Lock\\(\\)[ \\t]*+(?://|;|$))");
 
-    /** Constants and small functions of the course that solutions use, such as clone. */
+    private static final Pattern PERSISTER_LOCK =
+            Pattern.compile(
+                    "(\\btype\\s+Persister\\s+struct\\s*\\{[^}]*?\\bmu\\s+)sync\\.(?:RW)?Mutex");
+
+    /** A solution may use constants and small functions of the hidden files. */
     private static final Pattern CONSTANT =
             Pattern.compile("(?m)^(?:const |\\t)(\\w+) += (\\d+)\\s*$");
 
@@ -55,6 +58,17 @@ public final class MitBuild {
             func raftlabYield() { raftlabRPC.Yield() }
 
             %s
+            """;
+
+    private static final String DISK =
+            """
+            package %s
+
+            import raftlabRPC "%s"
+
+            type raftlabDiskLock = raftlabRPC.DiskLock
+
+            func (ps *Persister) RaftlabOpen(folder string) error { return ps.mu.Open(folder, &ps.raftstate, &ps.snapshot) }
             """;
 
     private static final String MAIN =
@@ -123,8 +137,8 @@ public final class MitBuild {
                             solution.folder(),
                             scratch,
                             rpc.startsWith("."));
-            replacePackages(go, overlay, rpc);
             adaptSolution(overlay, rpc);
+            replacePackages(go, overlay, rpc);
             addPrograms(go, overlay, rpc);
             var _ =
                     go.run(
@@ -150,16 +164,36 @@ public final class MitBuild {
     private void replacePackages(GoTool go, Overlay overlay, String rpc) throws IOException {
         overlay.replace(Path.of(find(go, rpc, "Dir")), kit.resolve("labrpc"));
         String tester = solution.first(TESTER_IMPORT);
+        Path folder = tester == null ? solution.folder() : Path.of(find(go, tester, "Dir"));
         if (tester != null) {
-            overlay.replace(Path.of(find(go, tester, "Dir")), kit.resolve("tester"));
-        } else {
-            String persister =
-                    Files.readString(
-                            kit.resolve("tester/persister.go"), StandardCharsets.ISO_8859_1);
-            overlay.put(
-                    solution.folder().resolve("raftlab_persister.go"),
-                    PACKAGE.matcher(persister).replaceFirst("package " + packageName()));
+            overlay.replace(folder, kit.resolve("tester"));
         }
+        makeDurable(overlay, folder, rpc);
+    }
+
+    /** Keeps the course's persister, with all that the user has added, and gives it our lock. */
+    private void makeDurable(Overlay overlay, Path folder, String rpc) throws IOException {
+        GoFile file =
+                GoFile.in(folder).stream()
+                        .filter(one -> one.has(PERSISTER_LOCK))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new IOException(
+                                                folder
+                                                        + " has no Persister with the course's"
+                                                        + " field 'mu sync.Mutex'; restore the"
+                                                        + " course's persister.go"));
+        String text = folder.equals(solution.folder()) ? withYields(file) : file.text();
+        overlay.put(
+                file.path(),
+                PERSISTER_LOCK.matcher(text).replaceFirst("$1raftlabDiskLock")
+                        + "\nvar _ sync.Mutex\n");
+        overlay.put(folder.resolve("raftlab_disk.go"), DISK.formatted(file.first(PACKAGE), rpc));
+    }
+
+    private static String withYields(GoFile file) {
+        return LOCK.matcher(file.text()).replaceAll("$0raftlabYield(); ");
     }
 
     /** Returns a field of a package. Its imports need not be there. */
@@ -172,11 +206,10 @@ public final class MitBuild {
     }
 
     private void adaptSolution(Overlay overlay, String rpc) throws IOException {
-        solution.ofCourse().forEach(file -> overlay.hide(file.path()));
+        solution.harness().forEach(file -> overlay.hide(file.path()));
         for (GoFile file : solution.own()) {
             if (file.has(LOCK)) {
-                overlay.put(
-                        file.path(), LOCK.matcher(file.text()).replaceAll("$0raftlabYield(); "));
+                overlay.put(file.path(), withYields(file));
             }
         }
         overlay.put(
@@ -187,7 +220,7 @@ public final class MitBuild {
     /** Returns the declarations in the hidden files that the user's code needs. */
     private String borrowed() {
         String code =
-                solution.ofCourse().stream().map(GoFile::code).collect(Collectors.joining("\n"));
+                solution.harness().stream().map(GoFile::code).collect(Collectors.joining("\n"));
         return CONSTANT.matcher(code)
                         .results()
                         .filter(this::isUsed)

@@ -30,13 +30,15 @@ public final class MitSolution {
             Pattern.compile("\\bfunc\\s+Make\\s*\\(\\s*\\w+\\s+\\[]\\*\\w+\\.ClientEnd\\b");
 
     /** The course puts its test harness into the same package, under names that change. */
-    private static final Pattern OF_COURSE =
+    private static final Pattern OF_HARNESS =
             Pattern.compile(
-                    "\\btype\\s+(?:Persister|rfsrv|Rfproxy|TesterProxy)\\s+struct\\b"
+                    "\\btype\\s+(?:rfsrv|Rfproxy|TesterProxy)\\s+struct\\b"
                             + "|\\blabrpc\\.MakeNetwork\\(|\\btester\\.MakeConfig\\(");
 
-    private static final Pattern SAVES =
-            Pattern.compile("\\.Save(?:RaftState|StateAndSnapshot)?\\b");
+    private static final Pattern PERSISTER = Pattern.compile("\\btype\\s+Persister\\s+struct\\b");
+    private static final Pattern METHOD_OF_RAFT = Pattern.compile("\\bfunc\\s*\\(\\w+ \\*Raft\\)");
+
+    private static final Pattern SAVES = Pattern.compile("\\.\\w*Save");
 
     /** Only a Raft that delivers snapshots can help a follower behind its own snapshot. */
     private static final Pattern DELIVERS_SNAPSHOTS =
@@ -44,12 +46,16 @@ public final class MitSolution {
 
     private final Path folder;
     private final List<GoFile> own = new ArrayList<>();
-    private final List<GoFile> ofCourse = new ArrayList<>();
+    private final List<GoFile> harness = new ArrayList<>();
 
     private MitSolution(Path folder) throws IOException {
         this.folder = folder;
         for (GoFile file : GoFile.in(folder)) {
-            (file.has(OF_COURSE) && !file.has(MAKE) ? ofCourse : own).add(file);
+            if (file.has(OF_HARNESS) && !file.has(MAKE)) {
+                harness.add(file);
+            } else if (!file.has(PERSISTER) || file.has(METHOD_OF_RAFT)) {
+                own.add(file);
+            }
         }
     }
 
@@ -142,8 +148,8 @@ public final class MitSolution {
         return own;
     }
 
-    List<GoFile> ofCourse() {
-        return ofCourse;
+    List<GoFile> harness() {
+        return harness;
     }
 
     boolean has(Pattern pattern) {
