@@ -1,6 +1,6 @@
 /*
  * Shortens relative waits while all clocks run fast. A wait that stays as it is only ends late, which a program must expect anyway.
- * That holds for alarm and for the relative timeouts of io_uring.
+ * That holds for alarm, for nanosleep without a result, and for the relative timeouts of io_uring.
  */
 #include "launcher.h"
 

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Lets nodes that expect each other on 127.0.0.1 run on separate hosts. It watches on which ports
@@ -99,6 +100,8 @@ public final class Forwarding implements AutoCloseable {
             } catch (IOException e) {
                 problem = "the nodes' ports could not be forwarded: " + e.getMessage();
                 pauseMillis = CALM_MILLIS;
+            } catch (RejectedExecutionException e) {
+                return; // The cluster was closed during this look.
             }
             try {
                 Thread.sleep(forwarded.containsValue(Set.of()) ? EAGER_MILLIS : pauseMillis);
