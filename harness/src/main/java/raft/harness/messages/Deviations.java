@@ -187,7 +187,9 @@ final class Deviations {
             return;
         }
         boolean mayNameGroups =
-                (before.hasEntries() == append.hasEntries() && !before.label.equals(append.label))
+                (before.hasEntries() == append.hasEntries()
+                                && isHeartbeatCall(before) == isHeartbeatCall(append)
+                                && !before.label.equals(append.label))
                         || (!before.from.equals(append.from)
                                 && !before.unexplained.equals(append.unexplained));
         if (mayNameGroups && ++switchCount > SWITCHES_MAX) {
@@ -195,6 +197,11 @@ final class Deviations {
                     Aspect.LEADERS,
                     "the appends on the calm cluster may belong to several Raft groups");
         }
+    }
+
+    /** Some programs have a call of its own for heartbeats, beside appends that may be empty. */
+    private static boolean isHeartbeatCall(Rpc append) {
+        return Fields.plain(append.label).contains("heartbeat");
     }
 
     /**

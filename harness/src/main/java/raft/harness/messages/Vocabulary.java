@@ -32,6 +32,8 @@ final class Vocabulary {
     /** Whether the answers to requests for votes are known to differ from those to appends. */
     private boolean votesHaveOwnField;
 
+    private boolean successesHaveIndex;
+
     private boolean answersComeAlone;
 
     /** Whether the first candidate named no last term, which is 0 in an empty log. */
@@ -113,10 +115,16 @@ final class Vocabulary {
             case APPEND -> fillAppend(rpc, values);
             case APPEND_ANSWER -> {
                 flags.read(rpc, values, type);
-                rpc.match = number(rpc, Name.MATCH_INDEX, values);
+                rpc.match = unlessOnlyHint(rpc, number(rpc, Name.MATCH_INDEX, values));
             }
             default -> {}
         }
+    }
+
+    /** Many programs fill the index only in a rejection, so each success has a 0. */
+    private long unlessOnlyHint(Rpc answer, long index) {
+        successesHaveIndex |= answer.isYes() && index != 0;
+        return answer.isYes() && answer.request != null && !successesHaveIndex ? Rpc.NONE : index;
     }
 
     private void fillAppend(Rpc append, FieldValues values) {

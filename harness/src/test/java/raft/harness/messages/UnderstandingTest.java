@@ -215,6 +215,52 @@ class UnderstandingTest {
     }
 
     @Test
+    void anIndexThatOnlyRejectionsFillLeavesTheRulesOn() {
+        scene.elect(1, 1, 0, 0, 2, 3);
+        for (int count = 0; count < 8; count++) {
+            for (int follower = 2; follower <= 3; follower++) {
+                Said append = scene.append(1, follower, 1, count, Math.min(count, 1), 1, count);
+                scene.deliver(scene.answer(append, "{'term':1,'success':true,'nextIndex':0}"));
+            }
+        }
+
+        assertThat(scene.summary().checked()).contains("logs", "commits");
+    }
+
+    private void appendInTurns(String... labels) {
+        scene.beginCalmly();
+        for (int round = 0; round < 8; round++) {
+            for (String label : labels) {
+                Said plain = scene.writeAppend(1, 2, 1, 3, 1, 0, 3);
+                scene.accept(
+                        scene.deliver(
+                                new Said(
+                                        plain.from,
+                                        plain.to,
+                                        scene.node(1).life(),
+                                        label,
+                                        plain.body,
+                                        plain.millis)));
+            }
+        }
+        scene.messages.endCalm();
+    }
+
+    @Test
+    void appendsOnTwoPathsMayBelongToTwoGroups() {
+        appendInTurns("/red/append", "/blue/append");
+
+        assertThat(scene.reading()).contains("several Raft groups");
+    }
+
+    @Test
+    void aCallForHeartbeatsIsNoSecondGroup() {
+        appendInTurns("Raft.AppendEntries", "Raft.HeartBeat");
+
+        assertThat(scene.reading()).doesNotContain("several Raft groups");
+    }
+
+    @Test
     void heartbeatsOfFollowersMakeNoLeaders() {
         scene.beginCalmly();
         scene.say(2, 3, "{'type':'heartbeat','term':1}");
