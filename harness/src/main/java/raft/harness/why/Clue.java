@@ -19,6 +19,8 @@ record Clue(int weight, String pattern, Scope scope) {
         SAME_LINE,
         NEAR,
         BEFORE,
+        /** The heads of the blocks around the line, such as its conditions. */
+        ENCLOSING,
         JUST_AFTER,
         /** From the lock before the line to the unlock after it. */
         CRITICAL_SECTION
@@ -28,6 +30,13 @@ record Clue(int weight, String pattern, Scope scope) {
     static final String UNLOCKS = "^(?!defer).*(?:unlock|release)\\(";
     private static final String SAVES =
             "save|persist|stor(?:e|age)|sync|flush|write|journal|\\bwal";
+
+    /** The name of a function that sets up a node, and not a role. */
+    static final String SETS_UP =
+            "^(?!.*(?:leader|follower|candidate)).*(?:init|new|make|constructor|load|recover|readpersist)";
+
+    static final String OWN_TERM =
+            "(?:(?:rf?|self|this|s|n|node)\\.[\\w.]*term\\b(?:\\(\\))?|(?<![\\w.])(?:current|curr?|my)term)";
     static final String NEXT_TERM =
             "<term> *(?:\\+= *1|\\+\\+|\\.increment)|<term>.*= .*<term>(?:\\(\\))? *\\+ *1";
     static final String MAJORITY = "majority|quorum|//? *2\\b|sort|>> *1|\\* *2\\b|median";

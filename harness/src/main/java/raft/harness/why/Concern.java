@@ -58,15 +58,18 @@ enum Concern {
             5,
             sets(5, "<vote>", ".*(?:<nothing>|\"\")"),
             sets(-3, "<term>", ""),
-            function(-5, "init|new|make|constructor|load|recover|readpersist"),
+            function(-5, Clue.SETS_UP),
             line(1, "follower")),
     /** A helper such as becomeFollower may also be called within a term. */
     UNGUARDED_CLEAR(
-            "clears the vote, and does not seem to ask for a higher term",
+            "clears the vote, and does not seem to ask for a term above its own",
             5,
             sets(5, "<vote>", ".*(?:<nothing>|\"\")"),
-            line(-5, "term\\w*(?:\\(\\))? (?:[<>]|!=) .*term").in(Scope.BEFORE),
-            function(-5, "init|new|make|constructor|load|recover|readpersist"),
+            line(-5, "^(?=.*" + Clue.OWN_TERM + ").*term\\S* (?:[<>]|!=) .*term")
+                    .in(Scope.ENCLOSING),
+            line(-5, "term <= " + Clue.OWN_TERM + "|" + Clue.OWN_TERM + " >= ").in(Scope.BEFORE),
+            line(2, "= .*leader\\)?;?$|\\(\\w*leader\\)"),
+            function(-5, Clue.SETS_UP),
             line(1, "follower")),
     COUNT_VOTES(
             "counts votes",
@@ -134,9 +137,10 @@ enum Concern {
             10,
             line(
                     4,
-                    "(?:[:=({,] *|^)(?:\\w+\\.)+(?:get)?(?:current|curr?|my)?term\\w*(?:\\(\\))?"
-                            + " *(?:[,;})]|$)"),
-            line(4, "<prevLogIndex>.*(?::|=(?!=))|append\\w*(?:args|request)\\b *\\{"),
+                    "(?:[:=({,]"
+                        + " *|^)(?!args|reply)(?:\\w+\\.)+(?:get)?(?:current|curr?|my)?term\\w*(?:\\(\\))?"
+                        + " *(?:[,;})]|$)|= *\\w+\\.\\w*append\\w*(?:args|req\\w*)\\("),
+            line(4, "<prevLogIndex>.*(?::|=(?!=))|append\\w*(?:args|req\\w*) *[{(]"),
             line(2, Clue.LOCKS).in(Scope.BEFORE),
             line(1, "<next>"),
             line(1, "heartbeat"),
@@ -235,6 +239,11 @@ enum Concern {
             function(4, "snap"),
             line(1, "<commit>|applied"),
             line(-4, "<next>")),
+    DROPPED_SNAPSHOT(
+            "saves the state without the snapshot",
+            4,
+            line(4, "persister\\.save\\(.*, *nil\\)"),
+            line(-4, "persister\\.save\\(.*, *(?!nil)\\w[\\w.()]*\\)$")),
     DELIVER_SNAPSHOT(
             "delivers a snapshot",
             4,

@@ -104,6 +104,7 @@ final class Pointers {
             case FUNCTION_NAME, SAME_LINE -> List.of(line);
             case NEAR -> near(file, line, REACH, REACH);
             case BEFORE -> near(file, line, 2 * REACH, 0);
+            case ENCLOSING -> enclosing(file, line);
             case JUST_AFTER -> near(file, line, 0, SAVING_REACH);
             case CRITICAL_SECTION ->
                     Stream.concat(
@@ -111,6 +112,16 @@ final class Pointers {
                                     until(UNLOCK, near(file, line, 0, SAVING_REACH)))
                             .toList();
         };
+    }
+
+    private static List<Line> enclosing(SourceFile file, Line line) {
+        List<Line> heads = new ArrayList<>(List.of(line));
+        for (Line other : near(file, line, 2 * REACH, 0).reversed()) {
+            if (!other.code().isEmpty() && other.indent() < heads.getLast().indent()) {
+                heads.add(other);
+            }
+        }
+        return heads;
     }
 
     private static Stream<Line> until(Pattern end, List<Line> lines) {

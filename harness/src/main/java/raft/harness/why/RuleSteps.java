@@ -65,6 +65,7 @@ final class RuleSteps {
                     Map.entry(
                             Rules.SNAPSHOT,
                             List.of(
+                                    Concern.DROPPED_SNAPSHOT,
                                     Concern.DELIVER_SNAPSHOT,
                                     Concern.INSTALL_SNAPSHOT,
                                     Concern.SNAPSHOT)),
@@ -209,15 +210,17 @@ final class RuleSteps {
                         : failure.rule().equals(Rules.ONE_VOTE) || !lostEntries()
                                 ? Concern.UNSAVED_VOTE
                                 : Concern.UNSAVED_ENTRIES;
-        return ending != null && ending.isPowerLoss()
-                ? List.of(
-                        Concern.RESET_AFTER_LOAD,
-                        unsaved,
-                        Concern.UNSYNCED,
-                        SAVE,
-                        LOAD,
-                        Concern.FRESH_STATE)
-                : List.of(Concern.RESET_AFTER_LOAD, unsaved, LOAD, Concern.FRESH_STATE, SAVE);
+        List<Concern> concerns = new ArrayList<>(List.of(Concern.RESET_AFTER_LOAD, unsaved));
+        if (ending != null && ending.isPowerLoss()) {
+            concerns.addAll(List.of(Concern.UNSYNCED, SAVE));
+        }
+        concerns.add(LOAD);
+        // The restart between two votes may be chance.
+        if (failure.rule().equals(Rules.ONE_VOTE)) {
+            concerns.add(CLEAR_VOTE);
+        }
+        concerns.addAll(List.of(Concern.FRESH_STATE, SAVE));
+        return concerns;
     }
 
     private boolean lostEntries() {
@@ -241,6 +244,9 @@ final class RuleSteps {
                             .anyMatch(other -> other.rule().equals(Rules.ACKNOWLEDGED_ARE_KEPT))
                     ? List.of(Concern.TRUNCATE, Concern.COMPARE_LOGS, GRANT_VOTE)
                     : List.of(Concern.COMPARE_LOGS, Concern.TRUNCATE, GRANT_VOTE);
+        }
+        if (rule.equals(Rules.LEADER_COMPLETENESS) && hadLostEntry()) {
+            return List.of(Concern.TRUNCATE, MATCH_CHECK, Concern.COMPARE_LOGS);
         }
         if (failure.isOfDelivery()) {
             return ofDelivery();
@@ -280,6 +286,20 @@ final class RuleSteps {
                         != null;
     }
 
+    /** Returns whether the leader once had the committed entry, so that it must have removed it. */
+    private boolean hadLostEntry() {
+        Entry entry = entry();
+        return entry != null
+                && evidence.logs()
+                                .first(
+                                        entry,
+                                        event ->
+                                                event.gains()
+                                                        && event.node().equals(node)
+                                                        && event.nanos() < nanos)
+                        != null;
+    }
+
     private long sentIn(long term, Kind kind) {
         return messages.stream()
                 .filter(sent -> sent.from().equals(node) && sent.is(kind) && sent.term() == term)
@@ -305,7 +325,7 @@ final class RuleSteps {
                     Concern.DELIVER_SNAPSHOT, Concern.DELIVER_COMMAND, Concern.INSTALL_SNAPSHOT);
         }
         return facts.restarted(node, nanos - 4 * DELIVERY_LAG_NANOS, nanos)
-                ? List.of(LOAD, Concern.DELIVER_COMMAND, Concern.DELIVER_SNAPSHOT)
+                ? List.of(LOAD, Concern.DROPPED_SNAPSHOT, Concern.SNAPSHOT, Concern.DELIVER_COMMAND)
                 : List.of(Concern.DELIVER_COMMAND, FOLLOWER_COMMIT, Concern.DELIVER_SNAPSHOT);
     }
 

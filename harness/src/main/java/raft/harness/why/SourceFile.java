@@ -44,13 +44,17 @@ record SourceFile(Path path, List<Line> lines) {
                     "(?:[\\w.]*\\.)?(?:\\w*print\\w*|\\w*debug\\w*|info\\w*|warn\\w*|trace|dbg|console\\.log)!?\\((?!.*file:"
                         + " (?!sys)).*");
 
+    /** The text of a message may have a line of its own. */
+    private static final Pattern FORMAT = Pattern.compile("\"[^\"]*%[^\"]*\",?");
+
     /**
      * @param number from 1
      * @param code the {@link #plain} text; "" for a comment, or a line that only prints
      * @param function "" outside of functions
+     * @param indent how many characters of white space it begins with
      * @param head the number of the function's first line
      */
-    record Line(int number, String text, String code, String function, int head) {}
+    record Line(int number, String text, String code, String function, int indent, int head) {}
 
     private record Open(String name, int indent, int number) {}
 
@@ -89,8 +93,11 @@ record SourceFile(Path path, List<Line> lines) {
                     new Line(
                             number,
                             line,
-                            MESSAGE.matcher(plain).matches() ? "" : plain,
+                            MESSAGE.matcher(plain).matches() || FORMAT.matcher(plain).matches()
+                                    ? ""
+                                    : plain,
                             function.name,
+                            indent,
                             function.number));
         }
         return new SourceFile(path, lines);

@@ -90,10 +90,11 @@ final class StallSteps {
                     Concern.APPEND_ANSWER);
         }
         Sent append = appends.getLast();
-        if (appends.size() < REPEATS_MIN
-                || appends.getFirst().index() != append.index()
-                || append.index() == Sent.NONE) {
+        if (appends.size() < REPEATS_MIN || append.index() == Sent.NONE) {
             return null;
+        }
+        if (appends.getFirst().index() != append.index()) {
+            return circling(appends, answers);
         }
         if (answers.isEmpty()) {
             return stalls(
@@ -138,6 +139,26 @@ final class StallSteps {
                 : null;
     }
 
+    /**
+     * A leader begins its search again and again, for example in each new term, and never gets
+     * further.
+     */
+    private @Nullable Step circling(List<Sent> appends, List<Sent> answers) {
+        long lowest = appends.stream().mapToLong(Sent::index).min().orElseThrow();
+        List<Sent> deepest = appends.stream().filter(sent -> sent.index() == lowest).toList();
+        if (deepest.size() < REPEATS_MIN
+                || answers.isEmpty()
+                || !answers.stream().allMatch(Sent::isNo)) {
+            return null;
+        }
+        Sent append = deepest.getLast();
+        String words =
+                "%s rejected the last %d appends of %s, which went back to index %d and no further."
+                        .formatted(append.to(), answers.size(), append.from(), lowest);
+        return stalls(append.to(), words, Concern.MATCH_CHECK, Concern.APPEND_ANSWER)
+                .shownBy(List.of(append));
+    }
+
     private Step stalls(String node, String words, Concern... concerns) {
         return Step.likely(node, endNanos, Rules.LIVENESS_OF_REPLICATION, words, concerns);
     }
@@ -147,7 +168,11 @@ final class StallSteps {
     private @Nullable Step ofElections() {
         List<Sent> requests = all(sent -> sent.is(Kind.VOTE_REQUEST));
         Step silent =
-                Stream.of(silentWinner(), wrongRefusal(requests), silentVoter())
+                Stream.of(
+                                silentWinner(),
+                                wrongRefusal(requests),
+                                silentVoter(),
+                                passiveVoter(requests))
                         .filter(Objects::nonNull)
                         .findFirst()
                         .orElse(null);
@@ -271,6 +296,25 @@ final class StallSteps {
                     return fails(voter, words, Concern.GRANT_VOTE, Concern.ADOPT_TERM)
                             .shownBy(List.of(requests.getLast()));
                 }
+            }
+        }
+        return null;
+    }
+
+    /** A node refuses its vote term after term, and never stands itself. */
+    private @Nullable Step passiveVoter(List<Sent> requests) {
+        for (String voter : present) {
+            List<Sent> answers =
+                    all(sent -> sent.is(Kind.VOTE_ANSWER) && sent.from().equals(voter));
+            long termCount = answers.stream().mapToLong(Sent::term).distinct().count();
+            if (termCount >= REPEATS_MIN
+                    && answers.stream().allMatch(Sent::isNo)
+                    && requests.stream().noneMatch(sent -> sent.from().equals(voter))) {
+                String words =
+                        "%s refused its vote in the last %d terms, but never started an election itself."
+                                .formatted(voter, termCount);
+                return fails(voter, words, Concern.START_ELECTION, Concern.GRANT_VOTE)
+                        .shownBy(List.of(answers.getLast()));
             }
         }
         return null;

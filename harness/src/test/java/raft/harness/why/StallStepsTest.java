@@ -1,0 +1,99 @@
+package raft.harness.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import raft.harness.cluster.Gist;
+import raft.harness.cluster.Gist.Kind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+final class StallStepsTest {
+    private static final long END_NANOS = 30_000_000_000L;
+
+    private final List<Sent> messages = new ArrayList<>();
+
+    private void send(String from, String to, Kind kind, long term, Long index, Boolean yes) {
+        long nanos = END_NANOS - 1_000_000 + messages.size();
+        Gist gist =
+                new Gist(
+                        messages.size(),
+                        kind,
+                        term,
+                        index,
+                        null,
+                        List.of(),
+                        null,
+                        yes,
+                        null,
+                        true,
+                        Map.of(),
+                        Map.of());
+        messages.add(new Sent(nanos, nanos, from, to, kind.name(), "", gist));
+    }
+
+    private Step step() {
+        Facts facts =
+                new Facts(
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        null,
+                        List.of(),
+                        Set.of(),
+                        new TreeMap<>(Map.of("n1", List.of(), "n2", List.of())),
+                        messages,
+                        Map.of(),
+                        Map.of(),
+                        List.of(),
+                        List.of(),
+                        new Facts.Coverage(true, true, true, false),
+                        null);
+        return new StallSteps(Evidence.of(facts), END_NANOS).find();
+    }
+
+    private void reject(long index) {
+        send("n1", "n2", Kind.APPEND, 4, index, null);
+        send("n2", "n1", Kind.APPEND_ANSWER, 4, null, false);
+    }
+
+    @Test
+    void aRepairThatBeginsAgainAndAgainIsAStall() {
+        for (int round = 0; round < 6; round++) {
+            reject(9);
+            reject(7);
+        }
+
+        assertThat(step().words())
+                .isEqualTo(
+                        "n2 rejected the last 12 appends of n1, which went back to index 7 and no"
+                                + " further.");
+    }
+
+    @Test
+    void aRepairThatGoesOnIsNotAccused() {
+        for (int index = 20; index > 5; index--) {
+            reject(index);
+        }
+
+        assertThat(step()).isNull();
+    }
+
+    @Test
+    void aVoterThatRefusesAllAndNeverStandsIsNamed() {
+        for (int term = 2; term < 8; term++) {
+            send("n1", "n2", Kind.VOTE_REQUEST, term, null, null);
+            send("n2", "n1", Kind.VOTE_ANSWER, term, null, false);
+        }
+
+        assertThat(step().words())
+                .isEqualTo(
+                        "n2 refused its vote in the last 6 terms, but never started an election"
+                                + " itself.");
+    }
+}
