@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
  * durable, and hides the course's test harness. It also puts a yield before each lock of the user's
  * code, on the same line, so that all line numbers stay right.
  */
+@SuppressWarnings("InlineFormatString") // The generated files of Go stand together.
 public final class MitBuild {
     /** The port for clients. Each node has its own address. */
     public static final String PORT = "8000";

@@ -126,7 +126,7 @@ public final class MitSolution {
                 Comparator.comparing((MitSolution one) -> !name(one.folder).matches("raft1?"))
                         .thenComparing(one -> !one.hasPersistence())
                         .thenComparing(one -> !one.hasSnapshots())
-                        .thenComparing(one -> one.folder.getNameCount())
+                        .thenComparingInt(one -> one.folder.getNameCount())
                         .thenComparing(one -> one.folder, Comparator.reverseOrder()));
         return found;
     }
