@@ -66,7 +66,8 @@ final class OtherSubjectsTest {
     void matrixHasOnlyWhatTheSubjectSupports() throws IOException {
         assertThat(night("--workload queue --bin " + STORE).err())
                 .contains("does not support the workload 'queue'");
-        assertThat(night("--budget 1ms --nodes 3 --bin " + STORE).status()).isEqualTo(1);
+        Commands.Ended night = night("--budget 1ms --nodes 3 --bin " + STORE);
+        assertThat(night.status()).as("%s", night).isEqualTo(1);
         JsonNode matrix =
                 JsonMapper.shared()
                         .readTree(NightFolder.nights(folder).getFirst().resolve("night.json"))
