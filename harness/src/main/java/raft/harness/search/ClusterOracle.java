@@ -51,7 +51,7 @@ final class ClusterOracle implements Shrinker.Oracle {
         this.pool = pool;
         this.width = width;
         this.listener = listener;
-        this.smallest = PlanParts.joined(finding.run().scenario().plan(), finding.episodes());
+        this.smallest = finding.scenario().plan();
         this.end = Deadline.after(time);
         this.reducingEnd = Deadline.after(time.multipliedBy(2).dividedBy(3));
     }

@@ -8,6 +8,7 @@ import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
 import raft.harness.judge.Rule;
 import raft.harness.judge.Rules;
+import raft.harness.plan.Scenario;
 import raft.harness.report.Explained;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
@@ -176,6 +177,11 @@ public record Finding(
             count = Math.min(count, begunBy(times.getMin(), all) + 2);
         }
         return all.subList(0, Math.max(1, count));
+    }
+
+    /** Returns the scenario of its {@link #episodes}. The folder of its run must still exist. */
+    Scenario scenario() throws IOException {
+        return run.scenario().with(PlanParts.joined(run.scenario().plan(), episodes()));
     }
 
     private int begunBy(long millis, List<List<PlannedFault>> episodes) {

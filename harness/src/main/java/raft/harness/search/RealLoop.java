@@ -3,7 +3,6 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Outcome;
-import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.episodes.StormGenerator;
 import raft.harness.plan.episodes.StormPlanner;
@@ -152,7 +151,7 @@ final class RealLoop implements SearchLoop {
                 seed += options.shard.of();
             }
             Files.copy(finding.run().folder().resolve("plan.json"), folder.plan(seed));
-            saveWhole(triage.unshrunk(finding), seed);
+            saveWhole(finding, seed);
             folder.failed(
                     new CampaignFolder.Failure(
                             seed,
@@ -174,10 +173,9 @@ final class RealLoop implements SearchLoop {
     }
 
     private void saveWhole(Finding finding, long seed) throws IOException {
-        Scenario played = finding.run().scenario();
         ScenarioFile.write(
                 folder.wholeScenario(seed),
-                played.with(PlanParts.joined(played.plan(), finding.episodes())),
+                triage.unshrunk(finding),
                 new Showed(
                         Showed.REAL_TIME,
                         Outcome.VIOLATION.label(),

@@ -3,6 +3,7 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Promise;
+import raft.harness.plan.Scenario;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class Triage {
     private final Map<Finding.Kind, ClusterResults.Unconfirmed> unconfirmed =
             new EnumMap<>(Finding.Kind.class);
     private final Set<Promise> waived = EnumSet.noneOf(Promise.class);
-    private final IdentityHashMap<Finding, Finding> unshrunk = new IdentityHashMap<>();
+    private final IdentityHashMap<Finding, Scenario> unshrunk = new IdentityHashMap<>();
     private boolean endsSearch;
 
     Triage(SearchOptions options, RunPool pool, SearchListener observer) {
@@ -156,7 +157,7 @@ final class Triage {
                             .smallest();
         }
         findings.add(best);
-        unshrunk.put(best, sure);
+        unshrunk.put(best, sure.scenario());
         observer.found(best);
         Promise excuse = excuse(best);
         boolean isDeep = excuse == null && best.kind() != Finding.Kind.WRONG_DELIVERY;
@@ -167,9 +168,9 @@ final class Triage {
         }
     }
 
-    /** Returns a finding as the search first saw it. */
-    Finding unshrunk(Finding reported) {
-        return unshrunk.getOrDefault(reported, reported);
+    /** Returns the scenario in which the search first saw a finding. That run is not kept. */
+    Scenario unshrunk(Finding reported) {
+        return Objects.requireNonNull(unshrunk.get(reported));
     }
 
     boolean endsSearch() {

@@ -1,5 +1,8 @@
 package raft.harness.search;
 
+import raft.checker.history.History;
+import raft.checker.history.HistoryHeader;
+import raft.checker.history.HistoryWriter;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.GoalCounts;
 import raft.harness.plan.Load;
@@ -107,6 +110,15 @@ final class FakeRunner implements Runner {
         JsonMapper.shared()
                 .writeValue(
                         run.resolve("plan.json"), PlanFile.document(played.scenario.plan(), null));
+        var header =
+                new HistoryHeader(
+                        HistoryHeader.SCHEMA,
+                        "run",
+                        "register",
+                        "register",
+                        Scenario.members(first.options()),
+                        1);
+        HistoryWriter.write(run.resolve("history.jsonl"), new History(header, List.of()));
         results.put("run", run.toString());
         return new RunResult(
                 played.scenario,

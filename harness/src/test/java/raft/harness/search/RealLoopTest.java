@@ -168,6 +168,28 @@ final class RealLoopTest {
     }
 
     @Test
+    void aShrunkLostWriteIsSavedAlthoughItsFirstRunIsDeleted() throws Exception {
+        ClusterResults totals =
+                search(
+                        (run, results) -> {
+                            if (run.has(FaultKind.PACKETS_LATE_OUT)) {
+                                results.put("verdict", "violation").put("explanation", "lost");
+                                results.put("onlyStaleReads", false);
+                                results.putArray("counterexampleEvents").add(1);
+                            }
+                        });
+
+        try (Stream<Path> kept = Files.list(folder)) {
+            assertThat(kept).containsExactly(totals.findings().getFirst().run().folder());
+        }
+        CampaignFolder saved = CampaignFolder.newestFirst(root).getFirst();
+        List<Scenario> scenarios =
+                SavedFailure.read(saved, saved.failures().getFirst().seed(), false);
+        assertThat(scenarios.getFirst().plan().faults()).hasSize(1);
+        assertThat(scenarios.getLast().plan().faults()).hasSizeGreaterThan(1);
+    }
+
+    @Test
     void shallowFindingsAreWaivedAndTheMostSeriousComesFirst() throws Exception {
         ClusterResults totals =
                 search(
