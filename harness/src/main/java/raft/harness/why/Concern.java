@@ -110,10 +110,11 @@ enum Concern {
     KEPT_MATCH(
             "becomes the leader, and keeps the old match indexes",
             7,
-            sets(4, "role|state|status", ".*leader"),
             sets(3, "<next>", ""),
-            sets(-4, "<match>", ".*(?:\\b0\\b|-1|make|new|\\{\\}|\\[\\])"),
-            line(-4, "<match>.*(?:clear|fill)|(?:clear|fill).*<match>")),
+            sets(4, "role|state|status", ".*leader"),
+            function(4, "(?:become|init|reset|to)\\w*leader|leader\\w*init"),
+            sets(-8, "<match>", ".*(?:\\b0\\b|-1|make|new|\\{\\}|\\[\\])"),
+            line(-8, "<match>.*(?:clear|fill)|(?:clear|fill).*<match>")),
     GUESSED_MATCH(
             "takes a match index from the leader's log",
             7,
@@ -121,7 +122,8 @@ enum Concern {
                     5,
                     "<match>",
                     ".*(?:len\\([\\w.]*<log>\\)|<log>\\.(?:size|length|len)|last(?:log)?index)"),
-            line(2, "<success>")),
+            line(2, "<success>"),
+            line(-5, "=.*(?:args|req\\w*)\\.|len\\(\\w*entries\\)").in(Scope.SAME_LINE)),
     SEND_APPEND(
             "sends appends",
             7,
@@ -191,6 +193,14 @@ enum Concern {
             compares(1, "<term>"),
             function(2, "commit|advance"),
             line(-3, "votes")),
+    /** Elections and commits may share this helper. */
+    MAJORITY(
+            "computes the majority",
+            6,
+            line(3, "//? *2\\b|>> *1\\b|\\* *2\\b"),
+            function(3, "majority|quorum|median"),
+            line(3, "\\.\\w*(?:majority|quorum)\\w* *=(?!=)|^(?:majority|quorum)\\w*: ")
+                    .in(Scope.SAME_LINE)),
     APPLY(
             "applies entries to the store",
             5,

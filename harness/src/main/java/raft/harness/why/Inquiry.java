@@ -26,7 +26,7 @@ public final class Inquiry {
     private static final int MESSAGES_AROUND = 8;
 
     /** A judge may see a broken rule only in a message that follows the wrong answer. */
-    private static final long JUDGES_LAG_NANOS = 1_000_000_000;
+    static final long JUDGES_LAG_NANOS = 1_000_000_000;
 
     private final Facts facts;
     private final Evidence evidence;
@@ -99,39 +99,9 @@ public final class Inquiry {
     }
 
     private @Nullable Step beforeCrash() {
-        String node = failure.node();
-        if (node.isEmpty() || failure.rule().equals(Rules.LOG_LINE)) {
-            return null;
-        }
-        // The lab notices the end of a process later than its last words, and perhaps not the
-        // first.
-        List<Facts.Thrown> thrown =
-                facts.exceptions().stream()
-                        .filter(
-                                one ->
-                                        one.node().equals(node)
-                                                && one.isUncaught()
-                                                && one.nanos() != Facts.Thrown.UNKNOWN_TIME)
-                        .filter(one -> one.nanos() < failure.toNanos() + JUDGES_LAG_NANOS)
-                        .toList();
-        long nanos =
-                thrown.stream()
-                        .filter(one -> one.words().equals(thrown.getLast().words()))
-                        .mapToLong(Facts.Thrown::nanos)
-                        .findFirst()
-                        .orElse(failure.toNanos());
-        Step hidden = new AppendSteps(evidence, nanos).beforeCrash(node);
-        Sent last =
-                evidence.messages()
-                        .lastReceived(
-                                node,
-                                nanos,
-                                sent -> sent.arrivedNanos() > nanos - JUDGES_LAG_NANOS);
-        return hidden != null
-                ? hidden
-                : Step.likely(node, nanos, failure.rule(), failure.claim())
-                        .proven()
-                        .shownBy(Stream.ofNullable(last).toList());
+        return failure.node().isEmpty() || failure.rule().equals(Rules.LOG_LINE)
+                ? null
+                : new CrashSteps(evidence, failure).find();
     }
 
     /** Returns the explanation. */
@@ -288,12 +258,13 @@ public final class Inquiry {
         List<Pointer> thrown =
                 exceptions.stream()
                         .filter(one -> one.trace().isSuspicious())
-                        .map(OwnWords.Found::pointer)
-                        .filter(Objects::nonNull)
-                        .limit(1)
-                        .toList();
+                        .map(OwnWords.Found::places)
+                        .filter(places -> !places.isEmpty())
+                        .findFirst()
+                        .orElse(List.of());
         boolean stepLeads =
                 step != null
+                        && !(failure.isOfProcess() && step.rule().equals(failure.rule()))
                         && (step.isProven()
                                 || failure.isOfProcess()
                                 || exceptions.stream()
@@ -301,7 +272,7 @@ public final class Inquiry {
                                         .noneMatch(this::precedesStep));
         Set<List<String>> functions = new HashSet<>();
         return Stream.of(
-                        stepLeads ? ofStep.stream().limit(POINTERS_MAX - 1) : thrown.stream(),
+                        ofStep.stream().limit(stepLeads ? POINTERS_MAX - 1 : 0),
                         thrown.stream(),
                         ofStep.stream())
                 .flatMap(some -> some)

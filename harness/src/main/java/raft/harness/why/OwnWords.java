@@ -46,9 +46,9 @@ final class OwnWords {
                         + " out|EOF|unavailable|unreachable|refused|deadline|cancel|interrupt|ECONN");
 
     /**
-     * @param pointer its place in the user's source, if that is known
+     * @param places its frames in the user's source, the innermost first
      */
-    record Found(Trace trace, @Nullable Pointer pointer) {}
+    record Found(Trace trace, List<Pointer> places) {}
 
     private OwnWords() {}
 
@@ -135,10 +135,10 @@ final class OwnWords {
     private static Found found(List<Thrown> same, Failure failure, @Nullable Pointers pointers) {
         Thrown first = same.getFirst();
         List<Frames.Frame> frames = Frames.of(first.trace());
-        Pointer pointer = pointers == null ? null : pointers.of(frames);
+        List<Pointer> places = pointers == null ? List.of() : pointers.of(frames);
         String place =
-                pointer != null
-                        ? pointer.file() + ":" + pointer.line()
+                !places.isEmpty()
+                        ? places.getFirst().file() + ":" + places.getFirst().line()
                         : frames.stream()
                                 .min(Comparator.comparing(Frames.Frame::isOfLibrary))
                                 .map(Frames.Frame::toString)
@@ -156,6 +156,6 @@ final class OwnWords {
                         Words.harmless(place),
                         same.size(),
                         isSuspicious),
-                pointer);
+                places);
     }
 }

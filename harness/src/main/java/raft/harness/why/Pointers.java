@@ -22,6 +22,8 @@ final class Pointers {
     /** A line that acts comes before the line that saves. */
     private static final int SAVING_REACH = 6;
 
+    private static final int HELPER_LINES_MAX = 15;
+
     /** A folder may hold several programs. */
     private static final double NAMED_BONUS = 2.5;
 
@@ -139,16 +141,33 @@ final class Pointers {
                 .toList();
     }
 
-    /** Returns the innermost frame of a stack trace that lies in the project, or null. */
-    @Nullable Pointer of(List<Frames.Frame> frames) {
+    /**
+     * Returns the innermost frame of a stack trace that lies in the project, if there is one. A
+     * short function mostly fails because of its arguments, so the first longer caller follows it.
+     */
+    List<Pointer> of(List<Frames.Frame> frames) {
+        List<Pointer> found = new ArrayList<>();
         for (Frames.Frame frame : frames) {
             Path path = frame.isOfLibrary() ? null : frame.among(files, project.root());
             SourceFile file = path == null ? null : SourceFile.of(path, Project.text(path));
-            if (file != null && frame.line() <= file.lines().size()) {
-                return pointer(file, file.lines().get(frame.line() - 1), "threw the exception");
+            if (file == null || frame.line() > file.lines().size()) {
+                continue;
+            }
+            Line line = file.lines().get(frame.line() - 1);
+            String reason = found.isEmpty() ? "threw the exception" : "is further up its stack";
+            found.add(pointer(file, line, reason));
+            if (!isInHelper(file, line)) {
+                break;
             }
         }
-        return null;
+        return found.size() > 2 ? List.of(found.getFirst(), found.getLast()) : found;
+    }
+
+    private static boolean isInHelper(SourceFile file, Line line) {
+        return file.lines().stream()
+                        .filter(other -> other.head() == line.head() && !other.code().isEmpty())
+                        .count()
+                <= HELPER_LINES_MAX;
     }
 
     private Pointer pointer(SourceFile file, Line line, String reason) {

@@ -47,7 +47,7 @@ final class RuleSteps {
                                     GRANT_VOTE,
                                     Concern.START_ELECTION)),
                     Map.entry(Rules.ONE_LEADER, List.of(COUNT_VOTES, GRANT_VOTE)),
-                    Map.entry(Rules.ELECTION, List.of(COUNT_VOTES, ADOPT_TERM)),
+                    Map.entry(Rules.ELECTION, List.of(COUNT_VOTES, Concern.MAJORITY, ADOPT_TERM)),
                     Map.entry(Rules.ELECTION_TIMER, List.of(Concern.START_ELECTION)),
                     Map.entry(Rules.TERMS, List.of(ADOPT_TERM)),
                     Map.entry(Rules.LOG_MATCHING, List.of(MATCH_CHECK, Concern.TRUNCATE)),
@@ -252,7 +252,11 @@ final class RuleSteps {
             return ofDelivery();
         }
         if (rule.equals(Rules.STATE_MACHINE_SAFETY) && isUnseenInMessages()) {
-            return List.of(FOLLOWER_COMMIT, Concern.TRUNCATE, Concern.DELIVER_COMMAND, COMMIT);
+            return List.of(
+                    FOLLOWER_COMMIT,
+                    Concern.TRUNCATE,
+                    Concern.DELIVER_COMMAND,
+                    Concern.SEND_APPEND);
         }
         if (rule.equals(Rules.TERMS) && shown.stream().anyMatch(sent -> sent.is(Kind.APPEND))) {
             return List.of(MATCH_CHECK, ADOPT_TERM);
@@ -353,6 +357,7 @@ final class RuleSteps {
                 new ArrayList<>(ledBefore ? List.of(Concern.KEPT_MATCH) : List.of());
         concerns.add(Concern.GUESSED_MATCH);
         concerns.addAll(cameLate ? List.of(APPEND_ANSWER, COMMIT) : List.of(COMMIT, APPEND_ANSWER));
+        concerns.add(Concern.MAJORITY);
         return concerns;
     }
 

@@ -173,14 +173,14 @@ func (rf *Raft) becomeLeader() {
         Pointers pointers = pointers("kv/rsm/server.go", GO, Map.of());
 
         for (String other : List.of(folder + "/raftlab/server.go", "raftlab/server.go")) {
-            assertThat(pointers.of(Frames.of("\t" + other + ":3 +0x1d"))).as(other).isNull();
+            assertThat(pointers.of(Frames.of("\t" + other + ":3 +0x1d"))).as(other).isEmpty();
         }
         for (String own :
                 List.of(
                         folder + "/kv/rsm/server.go",
                         "/app/kv/rsm/server.go",
                         "module/rsm/server.go")) {
-            assertThat(pointers.of(Frames.of("\t" + own + ":3 +0x1d")).file())
+            assertThat(pointers.of(Frames.of("\t" + own + ":3 +0x1d")).getFirst().file())
                     .isEqualTo("kv/rsm/server.go");
         }
     }
@@ -190,9 +190,12 @@ func (rf *Raft) becomeLeader() {
         var _ = pointers("a/Node.java", "package shop.a;\n" + JAVA, Map.of());
         Pointers pointers = pointers("b/Node.java", "package shop.b;\n" + JAVA, Map.of());
 
-        assertThat(pointers.of(Frames.of("\tat shop.b.Node$Vote.lambda$run$0(Node.java:4)")).file())
+        assertThat(
+                        pointers.of(Frames.of("\tat shop.b.Node$Vote.lambda$run$0(Node.java:4)"))
+                                .getFirst()
+                                .file())
                 .isEqualTo("b/Node.java");
-        assertThat(pointers.of(Frames.of("\tat io.library.Node.run(Node.java:4)"))).isNull();
+        assertThat(pointers.of(Frames.of("\tat io.library.Node.run(Node.java:4)"))).isEmpty();
     }
 
     @Test
@@ -225,8 +228,58 @@ Traceback:
   File "/usr/lib/python3/json.py", line 3, in c
 """;
 
-        assertThat(pointers.of(Frames.of(panic)).line()).isEqualTo(8);
-        assertThat(pointers.of(Frames.of(traceback)).line()).isEqualTo(7);
-        assertThat(pointers.of(Frames.of("\tat Other.run(vote.go:999)"))).isNull();
+        assertThat(pointers.of(Frames.of(panic)).getFirst().line()).isEqualTo(8);
+        assertThat(pointers.of(Frames.of(traceback)).getFirst().line()).isEqualTo(7);
+        assertThat(pointers.of(Frames.of("\tat Other.run(vote.go:999)"))).isEmpty();
+    }
+
+    @Test
+    void anExceptionInAHelperAlsoPointsAtItsFirstLongerCaller() throws IOException {
+        String helpers = "func at(i int) {\n\treturn log[i]\n}\nfunc term(i int) {\n\tat(i)\n}\n";
+        String caller = "func send() {\n" + "\tterm(next)\n".repeat(20) + "}\n";
+        Pointers pointers =
+                pointers("raft.go", helpers + caller + "func run() {\n\tsend()\n}\n", Map.of());
+
+        assertThat(pointers.of(Frames.of("raft.go:2\nraft.go:5\nraft.go:9\nraft.go:30")))
+                .extracting(Diagnosis.Pointer::place)
+                .containsExactly("raft.go:2 at()", "raft.go:9 send()");
+        assertThat(pointers.of(Frames.of("raft.go:9\nraft.go:30"))).hasSize(1);
+    }
+
+    @Test
+    void aMatchIndexFromTheRequestIsNoGuess() throws IOException {
+        String text =
+                "func commit() {\n\tif reply.Success {\n\t\trf.matchIndex[peer] = %s\n\t}\n}\n";
+
+        for (String right :
+                List.of("args.PrevLogIndex + len(args.Entries)", "previous + len(entries)")) {
+            assertThat(
+                            pointers("raft.go", text.formatted(right), Map.of())
+                                    .of(Concern.GUESSED_MATCH))
+                    .isNull();
+        }
+        assertThat(
+                        pointers("raft.go", text.formatted("len(rf.log) - 1"), Map.of())
+                                .of(Concern.GUESSED_MATCH)
+                                .line())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void theHelpersOfALeaderAreFound() throws IOException {
+        String text =
+"""
+def init_leader(self):
+    self.next_index = [len(self.log)] * self.size
+    RESET
+def quorum(self):
+    return self.size // 2
+""";
+        Pointers wrong = pointers("node.py", text.replace("RESET", ""), Map.of());
+        assertThat(wrong.of(Concern.KEPT_MATCH).place()).isEqualTo("node.py:2 init_leader()");
+        assertThat(wrong.of(Concern.MAJORITY).place()).isEqualTo("node.py:5 quorum()");
+
+        String right = text.replace("RESET", "self.match_index = [0] * self.size");
+        assertThat(pointers("node.py", right, Map.of()).of(Concern.KEPT_MATCH)).isNull();
     }
 }
