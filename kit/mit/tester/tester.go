@@ -1,4 +1,4 @@
-// Package tester takes the place of the package tester1 in MIT's labs. Only the file with the Persister stays.
+// Package tester takes the place of the package tester1 in MIT's labs. Only the Persister and the user's own files stay.
 package tester
 
 // Annotations go to the course's own report, so these functions do nothing.

@@ -141,6 +141,10 @@ final class MitLabsTest {
         write(
                 "src/raft1/debug.go",
                 "package raft\n\nimport \"os\"\n\nvar _, _ = os.Create(\"src/debug.log\")\n");
+        // Of the user's additions to the course's package, only the used one can be built.
+        write("src/tester1/log.go", "package tester\n\nfunc Log() {}\n");
+        write("src/tester1/stats.go", "package tester\n\nfunc Stats(*Config) {}\n");
+        change("go rf.deliver(", "tester.Log(); go rf.deliver(");
         Map<Path, String> before = files();
 
         assertThat(
@@ -225,7 +229,10 @@ final class MitLabsTest {
     void theOldLayoutWorksWithoutAModuleAndWithoutPersistence() throws IOException {
         Files.delete(project.resolve("src/go.mod"));
         write("src/raft/config.go", HARNESS);
-        write("src/raft/persister.go", "package raft\n" + PERSISTER);
+        write(
+                "src/raft/persister.go",
+                "package raft\n"
+                        + PERSISTER.replace("raftstate", "raftState").replace("snapshot", "snap"));
         write(
                 "src/raft/raft.go",
                 node.replaceAll(
@@ -245,10 +252,15 @@ final class MitLabsTest {
     }
 
     @Test
-    void mistakesGetOneSentence() {
+    void mistakesGetOneSentence() throws IOException {
         assertThat(run("test", "src/labrpc").err())
                 .contains("names no folder with the function Make");
         assertThat(run("test --redis", "src/raft1").err()).contains("with its own client");
+
+        write(
+                "src/tester1/persister.go",
+                "package tester\n" + PERSISTER.replace("raftstate", "blob"));
+        assertThat(run("test", "src/raft1").err()).contains("lacks the course's field 'raftstate'");
     }
 
     @Test

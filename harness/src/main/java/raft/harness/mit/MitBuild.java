@@ -42,6 +42,16 @@ public final class MitBuild {
             Pattern.compile(
                     "(\\btype\\s+Persister\\s+struct\\s*\\{[^}]*?\\bmu\\s+)sync\\.(?:RW)?Mutex");
 
+    private static final String PERSISTER_FIELD =
+            "\\btype\\s+Persister\\s+struct\\s*\\{[^}]*?\\b(\\w*(?i:%s)\\w*)[\\w, \\t]*\\[]byte";
+
+    /** The course's own files in the package tester1. */
+    private static final Pattern COURSE_FILE =
+            Pattern.compile("(?:annotat\\w+|config|group|persister|\\w*(?:clnts?|srv))\\.go");
+
+    private static final Pattern EXPORTED =
+            Pattern.compile("(?m)^(?:(?:func|const|var|type) |\\t)([A-Z]\\w*+)");
+
     /** A solution may use constants and small functions of the hidden files. */
     private static final Pattern CONSTANT =
             Pattern.compile("(?m)^(?:const |\\t)(\\w+) += (\\d+)\\s*$");
@@ -69,7 +79,7 @@ public final class MitBuild {
 
             type raftlabDiskLock = raftlabRPC.DiskLock
 
-            func (ps *Persister) RaftlabOpen(folder string) error { return ps.mu.Open(folder, &ps.raftstate, &ps.snapshot) }
+            func (ps *Persister) RaftlabOpen(folder string) error { return ps.mu.Open(folder, &ps.%s, &ps.%s) }
             """;
 
     private static final String MAIN =
@@ -168,8 +178,22 @@ public final class MitBuild {
         Path folder = tester == null ? solution.folder() : Path.of(find(go, tester, "Dir"));
         if (tester != null) {
             overlay.replace(folder, kit.resolve("tester"));
+            for (GoFile file : GoFile.in(folder)) {
+                if (isUsedAddition(file)) {
+                    overlay.put(file.path(), file.text());
+                }
+            }
         }
         makeDurable(overlay, folder, rpc);
+    }
+
+    /** All labs import the package tester1, so some users add a file with their logging to it. */
+    private boolean isUsedAddition(GoFile file) {
+        return !COURSE_FILE.matcher(String.valueOf(file.path().getFileName())).matches()
+                && EXPORTED.matcher(file.code())
+                        .results()
+                        .map(name -> Pattern.compile("\\btester1?\\." + name.group(1) + "\\b"))
+                        .anyMatch(solution::has);
     }
 
     /** Keeps the course's persister, with all that the user has added, and gives it our lock. */
@@ -190,7 +214,22 @@ public final class MitBuild {
                 file.path(),
                 PERSISTER_LOCK.matcher(text).replaceFirst("$1raftlabDiskLock")
                         + "\nvar _ sync.Mutex\n");
-        overlay.put(folder.resolve("raftlab_disk.go"), DISK.formatted(file.first(PACKAGE), rpc));
+        overlay.put(
+                folder.resolve("raftlab_disk.go"),
+                DISK.formatted(
+                        file.first(PACKAGE), rpc, field(file, "state"), field(file, "snap")));
+    }
+
+    /** Returns the persister's field with this word in its name. Some users rename the fields. */
+    private static String field(GoFile persister, String word) throws IOException {
+        String name = persister.first(Pattern.compile(PERSISTER_FIELD.formatted(word)));
+        if (name == null) {
+            throw new IOException(
+                    persister.path()
+                            + " lacks the course's field 'raftstate' or 'snapshot'; restore the"
+                            + " course's persister.go");
+        }
+        return name;
     }
 
     private static String withYields(GoFile file) {
