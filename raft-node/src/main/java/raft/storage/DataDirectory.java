@@ -118,9 +118,9 @@ public final class DataDirectory implements Closeable {
         return disk;
     }
 
-    /** Unlocks the directory. */
+    /** Waits for a running {@link #putText}, and unlocks the directory. */
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         lockChannel.close();
     }
 
@@ -201,7 +201,11 @@ public final class DataDirectory implements Closeable {
     }
 
     /** Replaces a small file atomically and durably. */
-    public void putText(String name, String text) throws IOException {
+    public synchronized void putText(String name, String text) throws IOException {
+        // The thread of a connection may outlive its node, and another node may have the lock.
+        if (!lockChannel.isOpen()) {
+            throw new IOException("cannot write '" + name + "': the data directory is closed");
+        }
         files.putText(name, text);
     }
 

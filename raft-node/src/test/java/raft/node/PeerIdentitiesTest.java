@@ -1,6 +1,7 @@
 package raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,6 +62,14 @@ final class PeerIdentitiesTest {
         members(FOUNDERS);
         assertThat(identities.objection(N2, 2)).contains("a new data directory");
         assertThat(identities.objection(N2, 1)).isNull();
+    }
+
+    @Test
+    void aHandshakeAfterTheNodeHasStoppedWritesNothing() throws IOException {
+        data.close();
+
+        assertThatThrownBy(() -> identities.objection(N2, 1)).hasMessageContaining("is closed");
+        assertThat(folder.resolve(PeerIdentities.FILE)).doesNotExist();
     }
 
     @Test
