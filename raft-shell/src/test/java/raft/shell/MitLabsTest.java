@@ -60,6 +60,7 @@ final class MitLabsTest {
 
             type Persister struct {
             \tmu                  sync.Mutex
+            \toldState, oldSnap   []byte
             \traftstate, snapshot []byte
             }
 

@@ -38,12 +38,9 @@ public final class MitBuild {
     private static final Pattern LOCK =
             Pattern.compile("(?m)^[ \\t]*+(?=[\\w.]+\\.R?Lock\\(\\)[ \\t]*+(?://|;|$))");
 
+    private static final String IN_PERSISTER = MitSolution.PERSISTER.pattern() + "\\s*\\{[^}]*?\\b";
     private static final Pattern PERSISTER_LOCK =
-            Pattern.compile(
-                    "(\\btype\\s+Persister\\s+struct\\s*\\{[^}]*?\\bmu\\s+)sync\\.(?:RW)?Mutex");
-
-    private static final String PERSISTER_FIELD =
-            "\\btype\\s+Persister\\s+struct\\s*\\{[^}]*?\\b(\\w*(?i:%s)\\w*)[\\w, \\t]*\\[]byte";
+            Pattern.compile("(" + IN_PERSISTER + "mu\\s+)sync\\.(?:RW)?Mutex");
 
     /** The course's own files in the package tester1. */
     private static final Pattern COURSE_FILE =
@@ -217,12 +214,15 @@ public final class MitBuild {
         overlay.put(
                 folder.resolve("raftlab_disk.go"),
                 DISK.formatted(
-                        file.first(PACKAGE), rpc, field(file, "state"), field(file, "snap")));
+                        file.first(PACKAGE),
+                        rpc,
+                        field(file, "raft_?state"),
+                        field(file, "snap(?:shot)?")));
     }
 
-    /** Returns the persister's field with this word in its name. Some users rename the fields. */
-    private static String field(GoFile persister, String word) throws IOException {
-        String name = persister.first(Pattern.compile(PERSISTER_FIELD.formatted(word)));
+    /** Returns the user's spelling of a field. A guess could leave the true field unsaved. */
+    private static String field(GoFile persister, String spellings) throws IOException {
+        String name = persister.first(Pattern.compile(IN_PERSISTER + "((?i)" + spellings + ")\\b"));
         if (name == null) {
             throw new IOException(
                     persister.path()

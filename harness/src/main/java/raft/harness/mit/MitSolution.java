@@ -35,7 +35,7 @@ public final class MitSolution {
                     "\\btype\\s+(?:rfsrv|Rfproxy|TesterProxy)\\s+struct\\b"
                             + "|\\blabrpc\\.MakeNetwork\\(|\\btester\\.MakeConfig\\(");
 
-    private static final Pattern PERSISTER = Pattern.compile("\\btype\\s+Persister\\s+struct\\b");
+    static final Pattern PERSISTER = Pattern.compile("\\btype\\s+Persister\\s+struct\\b");
     private static final Pattern METHOD_OF_RAFT = Pattern.compile("\\bfunc\\s*\\(\\w+ \\*Raft\\)");
 
     private static final Pattern SAVES = Pattern.compile("\\.\\w*Save");

@@ -143,7 +143,8 @@ final class Pointers {
 
     /**
      * Returns the innermost frame of a stack trace that lies in the project, if there is one. A
-     * short function mostly fails because of its arguments, so the first longer caller follows it.
+     * short function mostly fails because of its arguments, so the first longer caller follows it,
+     * or else the direct one.
      */
     List<Pointer> of(List<Frames.Frame> frames) {
         List<Pointer> found = new ArrayList<>();
@@ -157,10 +158,10 @@ final class Pointers {
             String reason = found.isEmpty() ? "threw the exception" : "is further up its stack";
             found.add(pointer(file, line, reason));
             if (!isInHelper(file, line)) {
-                break;
+                return Stream.of(found.getFirst(), found.getLast()).distinct().toList();
             }
         }
-        return found.size() > 2 ? List.of(found.getFirst(), found.getLast()) : found;
+        return found.stream().limit(2).toList();
     }
 
     private static boolean isInHelper(SourceFile file, Line line) {

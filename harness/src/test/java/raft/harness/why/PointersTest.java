@@ -244,6 +244,10 @@ Traceback:
                 .extracting(Diagnosis.Pointer::place)
                 .containsExactly("raft.go:2 at()", "raft.go:9 send()");
         assertThat(pointers.of(Frames.of("raft.go:9\nraft.go:30"))).hasSize(1);
+        assertThat(pointers.of(Frames.of("raft.go:2\nraft.go:5\nraft.go:30")))
+                .as("all functions are short")
+                .extracting(Diagnosis.Pointer::place)
+                .containsExactly("raft.go:2 at()", "raft.go:5 term()");
     }
 
     @Test
