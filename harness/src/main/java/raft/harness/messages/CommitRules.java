@@ -79,7 +79,8 @@ final class CommitRules {
     }
 
     /**
-     * A node that was never asked for a vote may be a voter, but then the majority is larger too.
+     * A node that was never asked for a vote may be a voter that started late. It then counts for
+     * the size of the quorum too.
      */
     private boolean hasQuorum(Reign reign, long index) {
         int holderCount = 1;
@@ -90,9 +91,7 @@ final class CommitRules {
                 voterCount += reigns.voters.contains(follower.getKey()) ? 0 : 1;
             }
         }
-        boolean knowsVoters = reigns.voters.containsAll(reign.acknowledged.keySet());
-        return holderCount
-                >= Math.min(knowsVoters ? quorum(voterCount) : voterCount / 2 + 1, quorumMax);
+        return holderCount >= Math.min(quorum(voterCount), quorumMax);
     }
 
     /** Returns the highest index that so many nodes have, including the leader. */

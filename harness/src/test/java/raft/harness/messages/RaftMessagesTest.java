@@ -522,4 +522,14 @@ one vote per term (§5.2): n3 voted for n2 in term 2, was killed, and then voted
         assertThat(IntStream.rangeClosed(1, 7).map(CommitRules::quorum))
                 .containsExactly(1, 2, 2, 2, 3, 3, 4);
     }
+
+    @Test
+    void halfOfFourMayCommitWithAVoterThatMissedTheElection() {
+        Scene scene = new Scene("", false);
+        scene.beginCalmly(3);
+        scene.accept(scene.append(1, 4, 1, 0, 0, 6, 3));
+        scene.append(1, 4, 1, 6, 1, 0, 6);
+
+        assertThat(scene.broken()).isEmpty();
+    }
 }
