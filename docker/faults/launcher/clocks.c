@@ -12,6 +12,9 @@ static int64_t current_jump;
 static bool has_given_up;
 /* 0 unless the lab sets the speed. */
 static int speed;
+static struct bend speed_since;
+/* The share of that speed that this node gets. */
+static int speed_percent = 100;
 static uint64_t wall_reads;
 static uint64_t monotonic_reads;
 
@@ -184,28 +187,39 @@ int64_t clocks_monotonic(void) {
   return now + skew_offset(&skew, SCALE_MONOTONIC, now);
 }
 
+static int64_t lag_behind(int lab_speed, struct bend since) {
+  int64_t now = true_time(CLOCK_MONOTONIC);
+  return since.offset + (now - since.time) * (lab_speed - 1) - skew_offset(&skew, SCALE_MONOTONIC, now);
+}
+
+/* A slow clock falls behind the lab's. Afterwards it catches up in one step, as after a pause. */
+static void apply_speed(void) {
+  int64_t lag = speed_percent == 100 ? lag_behind(speed, speed_since) : 0;
+  int64_t rounding = skew.gain_after % GAIN_UNIT ? 1 : 0;
+  await_coarse_clocks();
+  begin_change();
+  for (enum scale scale = 0; scale < SCALE_COUNT; scale++) {
+    int64_t time = true_time(clock_of_scale[scale]);
+    skew.bends[scale] = (struct bend){time, skew_offset(&skew, scale, time) + (lag > 0 ? lag : rounding)};
+  }
+  align_boottime();
+  skew.gain_before = skew.gain_after;
+  skew.gain_after = (speed * speed_percent - 100) * GAIN_UNIT / 100;
+  end_change();
+  retiming_interrupt_all();
+}
+
 /*
  * Follows the lab's clock, which has had this speed since a bend of the monotonic time. So all nodes agree, also after a restart.
  * The news comes a moment late, so the clocks are a little ahead after a slowdown. The next speedup waits until that lead is gone.
  */
 void clocks_set_speed(int wanted_speed, struct bend since) {
-  int64_t now = true_time(CLOCK_MONOTONIC);
-  int64_t lag = since.offset + (now - since.time) * (wanted_speed - 1) - skew_offset(&skew, SCALE_MONOTONIC, now);
-  if (has_given_up || wanted_speed == speed || (wanted_speed > speed && lag < 0)) {
+  if (has_given_up || wanted_speed == speed || (wanted_speed > speed && lag_behind(wanted_speed, since) < 0)) {
     return;
   }
-  await_coarse_clocks();
-  begin_change();
-  for (enum scale scale = 0; scale < SCALE_COUNT; scale++) {
-    int64_t time = true_time(clock_of_scale[scale]);
-    skew.bends[scale] = (struct bend){time, skew_offset(&skew, scale, time) + (lag > 0 ? lag : 0)};
-  }
-  align_boottime();
   speed = wanted_speed;
-  skew.gain_before = skew.gain_after;
-  skew.gain_after = (speed - 1) * GAIN_UNIT;
-  end_change();
-  retiming_interrupt_all();
+  speed_since = since;
+  apply_speed();
 }
 
 /* Returns whether the speed of the clocks may change. */
@@ -218,8 +232,12 @@ int clocks_speed(void) {
   return clocks_have_speed() ? speed : 1;
 }
 
-/* Fast clocks take no faults. */
+/* The only fault of fast clocks is a lower rate. */
 void clocks_set(long jump_ms, int rate_percent) {
+  if (clocks_have_speed() && rate_percent > 0 && rate_percent <= 100 && rate_percent != speed_percent) {
+    speed_percent = rate_percent;
+    apply_speed();
+  }
   int32_t gain = (rate_percent - 100) * GAIN_UNIT / 100;
   if (has_given_up || speed || rate_percent <= 0 || (jump_ms * MILLISECOND == current_jump && gain == skew.gain_after)) {
     return;

@@ -43,11 +43,11 @@ static void release(struct thread *thread) {
 
 /* A new delay also applies to the threads that are already held. */
 void syncs_set(long delay_ms, bool fail_all) {
-  delay = delay_ms * MILLISECOND / clocks_speed();
+  delay = delay_ms * MILLISECOND;
   all_fail = fail_all;
   for (struct thread *thread = LIST_FIRST(&all_threads); thread; thread = LIST_NEXT(thread, link)) {
     if (thread->held_since) {
-      threads_set_alarm(thread, thread->held_since + delay, release);
+      threads_set_alarm(thread, thread->held_since + delay / clocks_speed(), release);
     }
   }
 }
@@ -94,5 +94,5 @@ void syncs_start(struct thread *thread) {
   }
   syncs_slowed++;
   thread->held_since = true_time(CLOCK_MONOTONIC);
-  threads_set_alarm(thread, thread->held_since + delay, release);
+  threads_set_alarm(thread, thread->held_since + delay / clocks_speed(), release);
 }

@@ -94,7 +94,7 @@ public final class Launcher {
         return words(program, folder, needs, ScaledClock.TRUE);
     }
 
-    /** The same for a node whose clocks may run fast. Those take no faults. */
+    /** The same for a node whose clocks may run fast. Their only fault is a lower rate. */
     public static List<String> words(
             String program, String folder, Needs needs, ScaledClock clock) {
         return List.of(

@@ -117,4 +117,36 @@ print(round(time.time() * 1000))
         assertThat(told.subList(0, 7)).allMatch(millis -> millis >= 80_000);
         assertThat(told.getLast()).isBetween(beforeMillis + 650_000, clock.utcMillis() + 2_000);
     }
+
+    @Test
+    @Timeout(90)
+    void aSlowClockFallsBehindAndThenCatchesUp(@TempDir Path folder) throws Exception {
+        ScaledClock clock = ScaledClock.adjustable(1_000);
+        Process program =
+                start(
+                        "import time\n"
+                                + "while input() == '': print(int(time.time() * 1e3), flush=True)",
+                        folder,
+                        clock);
+        try {
+            assertThat(lagMillis(program, clock)).isLessThan(100_000);
+            Launcher.at(folder).write("wanted", "1 0 10 0 0 0");
+            while (lagMillis(program, clock) < 300_000) {
+                Thread.sleep(10);
+            }
+            Launcher.at(folder).write("wanted", "2 0 100 0 0 0");
+            while (lagMillis(program, clock) > 100_000) {
+                Thread.sleep(10);
+            }
+        } finally {
+            program.destroyForcibly();
+        }
+    }
+
+    /** The lab reads its clock first, so a busy machine only makes the result smaller. */
+    private static long lagMillis(Process program, ScaledClock clock) throws IOException {
+        long millis = clock.utcMillis();
+        program.outputWriter().append("\n").flush();
+        return millis - Long.parseLong(program.inputReader().readLine());
+    }
 }
