@@ -72,7 +72,7 @@ final class ArchitectureTest {
                 "plan.episodes | faults",
                 "earlier | judge",
                 "serve | report",
-                "nightly | report judge shards",
+                "nightly | plan.episodes report judge shards",
                 "shards | docker.engine",
                 "judge | checker.model checker.history checker cluster faults",
             })

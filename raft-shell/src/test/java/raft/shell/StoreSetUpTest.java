@@ -195,4 +195,21 @@ raftlab.serve(read=get, write=lambda node, key, value: get(node, f"{key}={value}
         assertThat(test.awaitEnd()).isEqualTo(255);
         assertThat(test.out()).contains("fill in the function 'read'");
     }
+
+    @Test
+    @Tag("nightly")
+    void aSearchReportsANodeThatCannotStartAgain() throws Exception {
+        String locks =
+                "if os.path.exists(settings['data'] + '/log'): sys.exit('the folder is locked')\n";
+        CommandRun search =
+                start(
+                        "search",
+                        projectWith(STORE.replace("log = open", locks + "log = open")),
+                        "search --faults kill --fail-fast --no-shrink");
+
+        assertThat(search.awaitEnd()).as("%s", search.out()).isEqualTo(1);
+        assertThat(search.out())
+                .contains("Finding: a crash")
+                .containsIgnoringWhitespaces("the folder is locked");
+    }
 }

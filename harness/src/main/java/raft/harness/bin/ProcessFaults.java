@@ -86,7 +86,7 @@ final class ProcessFaults {
                     "the lab cannot damage the disks of programs started with --bin";
             case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
                     "the lab cannot limit the CPU or memory of programs started with --bin";
-            case FaultAction.Membership _, FaultAction.RaftCommand _ ->
+            case FaultAction.Membership _, FaultAction.RaftCommand _, FaultAction.AdminRequest _ ->
                     "Maelstrom's protocol has no admin requests";
         };
     }

@@ -20,6 +20,11 @@ public interface ClientSide {
     /** Says that a node's process has been started again. It returns at once. */
     default void restarted(String node) {}
 
+    /**
+     * Says that the next write for this node must go to it, although it has refused earlier ones.
+     */
+    default void leads(String node) {}
+
     /** Returns sentences about work of the client that has not succeeded. */
     default List<String> warnings() {
         return List.of();

@@ -178,6 +178,11 @@ public interface Cluster extends AutoCloseable {
         return List.of();
     }
 
+    /** Like {@link #crashes}, for the nodes that end whenever they are started again. */
+    default List<String> failedRestarts() {
+        return List.of();
+    }
+
     /**
      * Returns a sentence for each node that met a limit which the lab set and no fault asked for.
      * The run then accuses nobody.

@@ -1,7 +1,9 @@
 package raft.harness.faults;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -12,8 +14,9 @@ import java.util.function.Function;
  *
  * @param order voters, then the other members
  * @param voterCount at least 1
+ * @param leader the first node if no leader is known
  */
-record Among(List<String> order, int voterCount) {
+record Among(List<String> order, int voterCount, String leader) {
     static final Parameter JUMP =
             Parameter.of(
                     "offsetMillis",
@@ -54,7 +57,18 @@ record Among(List<String> order, int voterCount) {
         voters.sort(target.order(view));
         List<String> order = new ArrayList<>(voters);
         drawn.stream().filter(node -> !order.contains(node)).forEach(order::add);
-        return new Among(List.copyOf(order), voters.size());
+        return new Among(
+                List.copyOf(order),
+                voters.size(),
+                Objects.requireNonNullElse(view.leader(), order.getFirst()));
+    }
+
+    Among sorted(Comparator<String> preference) {
+        return new Among(order.stream().sorted(preference).toList(), voterCount, leader);
+    }
+
+    FaultAction ask(FaultAction.AdminRequest.Change change) {
+        return new FaultAction.AdminRequest(change, leader, one());
     }
 
     int minority() {

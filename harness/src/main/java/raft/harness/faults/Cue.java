@@ -15,7 +15,9 @@ public enum Cue {
     REJECTION(false),
     /** An append with a higher commit index. */
     COMMIT(false),
-    SNAPSHOT(false);
+    SNAPSHOT(false),
+    /** A follower answers a snapshot, or a part of one. */
+    SNAPSHOT_ANSWER(false);
 
     private final boolean meetsFault;
 

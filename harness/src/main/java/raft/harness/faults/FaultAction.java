@@ -35,6 +35,17 @@ public sealed interface FaultAction {
         };
     }
 
+    /** Returns the nodes that may cease to be members. */
+    default List<String> nodesThatLeave() {
+        return switch (this) {
+            case RemoveVoter(String node) -> List.of(node);
+            case ReplaceVoter(String node) -> List.of(node);
+            case AdminRequest request when request.change == AdminRequest.Change.REMOVE ->
+                    List.of(request.node);
+            default -> List.of();
+        };
+    }
+
     /**
      * Returns the nodes that are down, frozen, removed or cut off from a majority while this action
      * is active.
@@ -336,7 +347,7 @@ public sealed interface FaultAction {
      * Makes all clocks of a node run at another rate, including those that measure timeouts and
      * leases.
      *
-     * @param ratePercent rate in percent of the true rate, 50 to 200
+     * @param ratePercent rate in percent of the true rate, 5 to 200
      */
     record ClockDrift(List<String> nodes, int ratePercent) implements Clock {
         public ClockDrift {
@@ -642,6 +653,35 @@ public sealed interface FaultAction {
         }
     }
 
+    /**
+     * A request that is sent once. The plan goes on at once, so that the next fault can interrupt
+     * the change. Healing a removal adds the node again, if it has left.
+     *
+     * @param via the node that gets the request
+     */
+    record AdminRequest(Change change, String via, String node) implements FaultAction {
+        public static final String ONLY_OPERATORS =
+                "this fault needs another store whose client can change the members or the leader";
+
+        /** What is asked for. */
+        public enum Change {
+            REMOVE,
+            ADD,
+            TRANSFER
+        }
+
+        @Override
+        public String toString() {
+            String verb =
+                    switch (change) {
+                        case REMOVE -> "remove";
+                        case ADD -> "add";
+                        case TRANSFER -> "hand leadership to";
+                    };
+            return "ask " + via + " to " + verb + " " + node;
+        }
+    }
+
     private static List<Link> sorted(List<Link> links) {
         return links.stream().sorted().distinct().toList();
     }
@@ -654,7 +694,7 @@ public sealed interface FaultAction {
     default List<String> nodesThatSeemToForget() {
         return switch (this) {
             case OfSyncs syncs -> syncs.nodes();
-            case RemoveVoter(String node) -> List.of(node);
+            case RemoveVoter _, AdminRequest _ -> nodesThatLeave();
             default -> nodesThatForget();
         };
     }

@@ -2,6 +2,8 @@ package raft.harness.faults;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.faults.FaultAction.AdminRequest.Change;
+
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -114,7 +116,7 @@ public enum FaultKind {
     CLOCK_DRIFT(
             Family.CLOCK,
             Target.LEADER,
-            Parameter.of("ratePercent", 50, 200, 50, 80, 120, 150, 200),
+            Parameter.of("ratePercent", 5, 200, 50, 80, 120, 150, 200),
             (among, number) -> new FaultAction.ClockDrift(among.first(), Math.toIntExact(number))),
     CLOCK_RESET(Family.CLOCK, Target.ANY, true, among -> new FaultAction.ClockReset(among.order())),
 
@@ -281,7 +283,21 @@ public enum FaultKind {
             Target.LEADER,
             true,
             Among.CATCH,
-            (among, number) -> among.late(among.first(), among.rest(), number));
+            (among, number) -> among.late(among.first(), among.rest(), number)),
+    DISK_SLOW_FOLLOWERS(
+            Family.DISK,
+            Target.LEADER,
+            true,
+            Among.SYNC,
+            (among, number) -> new FaultAction.SlowDisk(among.rest(), Math.toIntExact(number))),
+
+    // ---- Requests whose result the plan does not wait for. ----
+
+    MEMBERSHIP_ASK_REMOVE(
+            Family.MEMBERSHIP, Target.NOT_LEADER, true, among -> among.ask(Change.REMOVE)),
+    /** For a node that another fault has removed. */
+    MEMBERSHIP_ASK_ADD(Family.MEMBERSHIP, Target.AWAY_LAST, true, among -> among.ask(Change.ADD)),
+    RAFT_ASK_TRANSFER(Family.RAFT, Target.NOT_LEADER, true, among -> among.ask(Change.TRANSFER));
 
     /** Groups of faults that users name on the command line. */
     public enum Family {
@@ -365,7 +381,10 @@ public enum FaultKind {
      */
     FaultAction resolve(
             Target chosen, List<String> order, View view, Map<String, Long> parameters) {
-        Among among = Among.of(order, view, chosen);
+        return resolve(Among.of(order, view, chosen), parameters);
+    }
+
+    FaultAction resolve(Among among, Map<String, Long> parameters) {
         if (parameter == null) {
             return decision.apply(among, 0L);
         }
@@ -383,7 +402,9 @@ public enum FaultKind {
         return family == Family.PARTITION
                 || family == Family.PACKETS
                 || family == Family.MEMBERSHIP
-                || this == RAFT_TRANSFER;
+                || this == RAFT_TRANSFER
+                || this == RAFT_ASK_TRANSFER
+                || this == DISK_SLOW_FOLLOWERS;
     }
 
     /**
@@ -528,9 +549,13 @@ public enum FaultKind {
                 .contains(this);
     }
 
-    /** Returns whether a node may get a new process because of such a fault. */
+    /** Returns whether a member may get a new process, which must remember the old one's state. */
     public boolean restarts() {
-        return example().mayRestart();
+        return family != Family.MEMBERSHIP && example().mayRestart();
+    }
+
+    public boolean cutsPower() {
+        return example() instanceof FaultAction.LostWrites;
     }
 
     /** Returns all kinds that select the leader first. */

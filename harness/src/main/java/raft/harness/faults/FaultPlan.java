@@ -68,6 +68,13 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
             throw new IllegalArgumentException("the plan gives the same id to several faults");
         }
         for (PlannedFault fault : faults) {
+            for (long id : fault.references().ids()) {
+                if (id == fault.id() || !ids.contains(id)) {
+                    throw new IllegalArgumentException(
+                            "fault %d names the node of fault %d, but the plan has no other fault with that id"
+                                    .formatted(fault.id(), id));
+                }
+            }
             for (Trigger trigger : List.of(fault.trigger(), fault.until())) {
                 if (Trigger.awaited(trigger)
                                 instanceof Trigger.OfFault(long id, Trigger.Stage ignored)
@@ -132,9 +139,18 @@ public record FaultPlan(List<PlannedFault> faults, boolean isStorm, long electio
         return new FaultPlan(all, isStorm, next.electionMillis);
     }
 
-    /** Returns this plan with other faults. A storm stays a storm. */
+    /**
+     * Returns this plan with other faults. A storm stays a storm. References to the nodes of
+     * missing faults are dropped.
+     */
     public FaultPlan with(List<PlannedFault> others) {
-        return new FaultPlan(others, isStorm, electionMillis);
+        Set<Long> ids = others.stream().map(PlannedFault::id).collect(Collectors.toSet());
+        return new FaultPlan(
+                others.stream()
+                        .map(fault -> fault.with(fault.references().within(ids), fault.clients()))
+                        .toList(),
+                isStorm,
+                electionMillis);
     }
 
     /**

@@ -46,7 +46,8 @@ public record Needs(boolean clocks, boolean syncs, boolean files, boolean power,
                         .anyMatch(
                                 action ->
                                         action instanceof FaultAction.LogDamage
-                                                || action instanceof FaultAction.Membership),
+                                                || action instanceof FaultAction.Membership
+                                                || !action.nodesThatLeave().isEmpty()),
                 actions.stream().anyMatch(action -> action instanceof FaultAction.LostWrites));
     }
 
@@ -56,7 +57,7 @@ public record Needs(boolean clocks, boolean syncs, boolean files, boolean power,
 
     /** Returns these needs for a paced plan, perhaps with fast clocks. */
     public Needs paced(boolean isFast) {
-        return new Needs(clocks || isFast, syncs, files, power, true);
+        return new Needs(clocks || isFast, syncs || isFast, files, power, true);
     }
 
     public boolean launcher() {

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
@@ -23,6 +24,7 @@ import java.util.function.LongUnaryOperator;
  * @param order the random order in which the fault picks members; may also include the spare node
  *     ({@link FaultPlan#spareBeside})
  * @param parameters every parameter of the kind, by name
+ * @param references take precedence over the target
  */
 public record PlannedFault(
         long id,
@@ -33,7 +35,10 @@ public record PlannedFault(
         Trigger until,
         long endMillis,
         List<String> order,
-        SortedMap<String, Long> parameters) {
+        SortedMap<String, Long> parameters,
+        NodeReferences references,
+        ClientPattern clients) {
+
     public PlannedFault {
         order = List.copyOf(order);
         parameters = java.util.Collections.unmodifiableSortedMap(new TreeMap<>(parameters));
@@ -51,6 +56,31 @@ public record PlannedFault(
             throw new IllegalArgumentException(
                     kind.label() + " needs " + kind.parameters() + ", got " + parameters);
         }
+    }
+
+    /** Creates a fault that refers to no other fault's node, and adds no requests. */
+    public PlannedFault(
+            long id,
+            FaultKind kind,
+            Target target,
+            Trigger trigger,
+            long startMillis,
+            Trigger until,
+            long endMillis,
+            List<String> order,
+            SortedMap<String, Long> parameters) {
+        this(
+                id,
+                kind,
+                target,
+                trigger,
+                startMillis,
+                until,
+                endMillis,
+                order,
+                parameters,
+                NodeReferences.NONE,
+                ClientPattern.USUAL);
     }
 
     /** Creates a fault that has the kind's default target and ends at {@code endMillis}. */
@@ -116,7 +146,31 @@ public record PlannedFault(
                 newUntil,
                 newEndMillis,
                 newOrder,
-                parameters);
+                parameters,
+                references,
+                clients);
+    }
+
+    public PlannedFault with(NodeReferences newReferences, ClientPattern newClients) {
+        return new PlannedFault(
+                id,
+                kind,
+                target,
+                trigger,
+                startMillis,
+                until,
+                endMillis,
+                order,
+                parameters,
+                newReferences,
+                newClients);
+    }
+
+    /**
+     * Returns whether it waits for a leader. Beside references, the target is only a preference.
+     */
+    public boolean needsLeader() {
+        return target.needsLeader() && references.equals(NodeReferences.NONE);
     }
 
     public long durationMillis() {
@@ -125,7 +179,23 @@ public record PlannedFault(
 
     /** Returns what this fault does to which nodes, given the cluster's current state. */
     public FaultAction resolve(View view) {
-        return kind.resolve(target, order, view, parameters);
+        return resolve(view, Map.of());
+    }
+
+    /**
+     * @param chosen the {@link #node} of each fault that has started
+     */
+    public FaultAction resolve(View view, Map<Long, String> chosen) {
+        return kind.resolve(candidates(view, chosen), parameters);
+    }
+
+    /** Returns the node that it picks first. */
+    public String node(View view, Map<Long, String> chosen) {
+        return candidates(view, chosen).one();
+    }
+
+    private Among candidates(View view, Map<Long, String> chosen) {
+        return Among.of(order, view, target).sorted(references.order(chosen));
     }
 
     /**
@@ -136,6 +206,8 @@ public record PlannedFault(
      * @param until same format as {@code trigger}
      * @param order the order in which the fault picks nodes; the list of members if null
      * @param parameters the kind's parameters; missing ones get their default values
+     * @param like see {@link NodeReferences}
+     * @param clients see {@link ClientPattern}
      * @param resolved the concrete action, known after the fault was injected; ignored when read
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -149,6 +221,9 @@ public record PlannedFault(
             long endMillis,
             @Nullable List<String> order,
             @Nullable Map<String, Long> parameters,
+            @Nullable List<Long> like,
+            @Nullable List<Long> unlike,
+            @Nullable String clients,
             @Nullable String resolved) {
         /** Plans of version 2 cut bytes off the log. For the node, that equals zeroing them. */
         private static final String TRUNCATE = "disk-truncate";
@@ -166,6 +241,9 @@ public record PlannedFault(
                     fault.endMillis,
                     fault.order,
                     fault.parameters.isEmpty() ? null : fault.parameters,
+                    fault.references.like().isEmpty() ? null : fault.references.like(),
+                    fault.references.unlike().isEmpty() ? null : fault.references.unlike(),
+                    fault.clients == ClientPattern.USUAL ? null : fault.clients.label(),
                     resolved == null ? null : resolved.toString());
         }
 
@@ -189,6 +267,9 @@ public record PlannedFault(
                                 endMillis,
                                 order,
                                 Map.of("zeroedBytes", bytes),
+                                like,
+                                unlike,
+                                clients,
                                 resolved)
                         .fault(members);
             }
@@ -202,7 +283,17 @@ public record PlannedFault(
                     until == null ? Trigger.TIME : Trigger.parse(until),
                     endMillis,
                     order == null ? members : order,
-                    known.complete(new TreeMap<>(parameters == null ? Map.of() : parameters)));
+                    known.complete(new TreeMap<>(parameters == null ? Map.of() : parameters)),
+                    new NodeReferences(ids(like), ids(unlike)),
+                    clients == null ? ClientPattern.USUAL : ClientPattern.ofLabel(clients));
+        }
+
+        private static List<Long> ids(@Nullable List<Long> given) {
+            if (given != null && given.stream().anyMatch(Objects::isNull)) {
+                throw new IllegalArgumentException(
+                        "\"like\" and \"unlike\" must list ids of faults, as in [2]");
+            }
+            return given == null ? List.of() : given;
         }
     }
 
@@ -217,7 +308,9 @@ public record PlannedFault(
                 renumbered(until, ids),
                 endMillis,
                 order,
-                parameters);
+                parameters,
+                references.renumbered(ids),
+                clients);
     }
 
     private static Trigger renumbered(Trigger event, LongUnaryOperator ids) {

@@ -11,7 +11,15 @@ public enum Promise {
     /** A node that restarts remembers its state. */
     DURABILITY,
     /** A majority that can communicate takes writes. */
-    PROGRESS;
+    PROGRESS,
+    /** Answers are right whatever the nodes' clocks show. A lease cannot promise that. */
+    WRONG_CLOCKS;
+
+    /** Returns whether a run that waives these promises must do without a kind of fault. */
+    public static boolean ruleOut(Collection<Promise> waived, FaultKind kind) {
+        return (waived.contains(DURABILITY) && kind.restarts())
+                || (waived.contains(WRONG_CLOCKS) && kind.family() == FaultKind.Family.CLOCK);
+    }
 
     /** The name in {@code --waive} and in files. */
     public String label() {
@@ -38,6 +46,9 @@ public enum Promise {
             }
         }
         throw new IllegalArgumentException(
-                "'" + label + "' is no promise; choose from fresh-reads, durability and progress");
+                "'"
+                        + label
+                        + "' is no promise; choose from fresh-reads, durability, progress and"
+                        + " wrong-clocks");
     }
 }

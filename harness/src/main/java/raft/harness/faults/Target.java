@@ -78,7 +78,7 @@ public enum Target {
         };
     }
 
-    private static int rank(String node, List<String> ranking) {
+    static int rank(String node, List<String> ranking) {
         int index = ranking.indexOf(node);
         return index < 0 ? Integer.MAX_VALUE : index;
     }

@@ -61,6 +61,22 @@ public sealed interface Trigger {
         }
     }
 
+    /** A write begins and succeeds. So all that the leader had in its log before is committed. */
+    record NewWrite() implements Trigger {
+        @Override
+        public String toString() {
+            return "new-write";
+        }
+    }
+
+    /** So many writes succeed. The wait goes on as long as some do. */
+    record Writes(long count) implements Trigger {
+        @Override
+        public String toString() {
+            return count + " writes";
+        }
+    }
+
     /**
      * A node prints a log message that contains this text.
      *
@@ -206,6 +222,9 @@ public sealed interface Trigger {
         if (text.strip().matches("[0-9]{1,18} ms")) {
             return new Lapse(Long.parseLong(words[0]));
         }
+        if (text.strip().matches("[1-9][0-9]{0,8} writes")) {
+            return new Writes(Long.parseLong(words[0]));
+        }
         try {
             switch (words[0].toLowerCase(Locale.ROOT) + " " + words.length) {
                 case "time 1":
@@ -214,6 +233,8 @@ public sealed interface Trigger {
                     return new LeaderElected();
                 case "write-acknowledged 1":
                     return new WriteAcknowledged();
+                case "new-write 1":
+                    return new NewWrite();
                 case "log-index 2":
                     return new LogIndex(Long.parseLong(words[1]));
                 case "log-line 2", "log-line 3":
@@ -237,7 +258,7 @@ public sealed interface Trigger {
                 "unknown trigger '"
                         + text
                         + "'; choose from time, leader-elected, write-acknowledged, log-index N,"
-                        + " log-line TEXT, N ms, a message ("
+                        + " log-line TEXT, N ms, N writes, new-write, a message ("
                         + String.join(", ", Stream.of(Cue.values()).map(Cue::label).toList())
                         + "), A after B, and fault N followed by one of "
                         + String.join(", ", stages()));

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 public enum FileFormat {
     TEST(1),
     RESULTS(1),
-    PLAN(6),
-    SCENARIO(5),
+    PLAN(7),
+    SCENARIO(6),
     SESSION(2),
     SCRIPT(1),
     OPTIONS(1),
@@ -36,7 +36,9 @@ public enum FileFormat {
     NIGHT_SUMMARY(1),
     NIGHT_LINES(1),
     SEARCH(1),
-    SEARCH_LINES(1);
+    SEARCH_LINES(1),
+    FINDING_LINES(1),
+    OUTLINE_POSITION(1);
 
     public static final String FIELD = "schema";
 

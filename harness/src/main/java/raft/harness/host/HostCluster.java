@@ -444,6 +444,11 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
+    public List<String> failedRestarts() {
+        return injector.failedRestarts();
+    }
+
+    @Override
     public List<Exit> exits() {
         return injector.exits();
     }

@@ -86,6 +86,7 @@ final class Injector implements AutoCloseable {
 
     private final UnaryOperator<String> lastWords;
     private final List<String> crashes = new CopyOnWriteArrayList<>();
+    private final List<String> failedRestarts = new CopyOnWriteArrayList<>();
 
     /** Faults that switch on and off repeatedly, by fault ID. */
     private final Map<Long, Alternation> alternations = new ConcurrentHashMap<>();
@@ -213,6 +214,7 @@ final class Injector implements AutoCloseable {
                     removeMember(id, name);
             case FaultAction.TransferLeadership(String to) when !administrable ->
                     requests.submit(() -> operations.transfer(to));
+            case FaultAction.AdminRequest request -> requests.submit(() -> ask(id, request));
             case FaultAction.CutFile _, FaultAction.OldFile _ ->
                     throw new IllegalStateException(FaultAction.ONLY_OTHER_STORES);
             case FaultAction.BitFlip(var names) -> damageLogs(names, n -> n.disks.flipBit(id));
@@ -245,7 +247,7 @@ final class Injector implements AutoCloseable {
         return undo(fault)
                 .whenComplete(
                         (_, _) -> {
-                            if (!(fault.action() instanceof FaultAction.Membership)) {
+                            if (fault.action().nodesThatLeave().isEmpty()) {
                                 operations.retryOn(requests);
                             }
                         });
@@ -294,6 +296,10 @@ final class Injector implements AutoCloseable {
                                             List.of(
                                                     n.launched.heal(id, syncs),
                                                     n.process.startIfEnded("is healed"))));
+            case FaultAction.AdminRequest request ->
+                    request.nodesThatLeave().isEmpty()
+                            ? CompletableFuture.completedFuture(NOTHING_LEFT)
+                            : requests.submit(() -> operations.restore(id));
             case FaultAction.Membership _ when !administrable ->
                     requests.submit(() -> operations.restore(id));
             case FaultAction.LogDamage damage ->
@@ -355,12 +361,17 @@ final class Injector implements AutoCloseable {
             case FaultAction.MemoryLimit(var names, long headroom) -> names;
             case FaultAction.ReplaceVoter(String name) -> List.of(name);
             case FaultAction.RemoveVoter(String name) when !administrable -> List.of(name);
+            case FaultAction.AdminRequest request -> request.nodesThatLeave();
             default -> List.of();
         };
     }
 
     public List<String> crashes() {
         return List.copyOf(crashes);
+    }
+
+    List<String> failedRestarts() {
+        return List.copyOf(failedRestarts);
     }
 
     public List<String> warnings() {
@@ -539,6 +550,14 @@ final class Injector implements AutoCloseable {
         List<String> left = members.stream().filter(one -> !one.equals(name)).toList();
         return requests.submit(
                 () -> damagedLogs.allow(left) ? operations.remove(id, name) : tooManyDamaged(name));
+    }
+
+    private FaultOutcome ask(long id, FaultAction.AdminRequest request) {
+        List<String> left =
+                members.stream().filter(one -> !request.nodesThatLeave().contains(one)).toList();
+        return damagedLogs.allow(left)
+                ? operations.ask(id, request)
+                : tooManyDamaged(request.node());
     }
 
     /** Prepares and starts a node of another store that becomes a member again. */
@@ -759,7 +778,17 @@ final class Injector implements AutoCloseable {
         }
         FaultOutcome quotas = node.limits == null ? NOTHING_LEFT : node.limits.restoreAll();
         node.launched.removeAll();
-        return Findings.all(List.of(quotas, node.process.recover()));
+        String name = node.host.node();
+        boolean hasFailedOnce = node.process.endsAtStart() && !isEndangered(name);
+        FaultOutcome recovered = node.process.recover();
+        if (hasFailedOnce && node.process.endsAtStart()) {
+            failedRestarts.add(
+                    name
+                            + " cannot start again: it ended in two tries, although no fault had"
+                            + " damaged its files"
+                            + lastWords.apply(name));
+        }
+        return Findings.all(List.of(quotas, recovered));
     }
 
     @Override

@@ -64,6 +64,10 @@ final class Obstacles {
             case FaultAction.Membership _, FaultAction.RaftCommand _
                     when !(system instanceof ProtocolSystem) ->
                     toOperator(action);
+            case FaultAction.AdminRequest request ->
+                    system instanceof ProtocolSystem
+                            ? FaultAction.AdminRequest.ONLY_OPERATORS
+                            : toOperator(withSameNeeds(request));
             case FaultAction.AddVoter(String name)
                     when hosts.stream().noneMatch(host -> host.node().equals(name)) ->
                     "there is no pod for " + name + "; only a spare or removed node can be added";
@@ -125,6 +129,12 @@ final class Obstacles {
         };
     }
 
+    private static FaultAction withSameNeeds(FaultAction.AdminRequest request) {
+        return request.change() == FaultAction.AdminRequest.Change.TRANSFER
+                ? new FaultAction.TransferLeadership(request.node())
+                : new FaultAction.RemoveVoter(request.node());
+    }
+
     private static Family familyOf(FaultAction action) {
         return switch (action) {
             case FaultAction.Cut ignored -> Family.PARTITION;
@@ -140,6 +150,7 @@ final class Obstacles {
             case FaultAction.MemoryLimit ignored -> Family.RESOURCES;
             case FaultAction.Membership ignored -> Family.MEMBERSHIP;
             case FaultAction.RaftCommand ignored -> Family.RAFT;
+            case FaultAction.AdminRequest request -> familyOf(withSameNeeds(request));
         };
     }
 }

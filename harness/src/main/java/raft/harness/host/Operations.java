@@ -1,8 +1,7 @@
 package raft.harness.host;
 
-import org.jspecify.annotations.Nullable;
-
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.faults.Findings;
@@ -10,21 +9,24 @@ import raft.harness.protocol.StatusProbe;
 import raft.harness.system.Operator;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
  * Changes the members and the leader of another store through its {@link Operator}, and proves each
- * change. Only one member is away at a time. Call this class from one {@link Lane}.
+ * change. Call this class from one {@link Lane}.
  */
 final class Operations {
     private static final long EFFECT_NANOS = 15_000_000_000L;
-    private static final long PAUSE_NANOS = 200_000_000;
+    private static final long PAUSE_NANOS = 100_000_000;
     private static final long STATUS_MILLIS = 1_000;
 
     /** What the lab does to the process of a node that returns. */
@@ -36,14 +38,23 @@ final class Operations {
         FaultOutcome start(long fault, String node);
     }
 
-    /** How far the absence of a member has come. */
-    private enum Stage {
-        ASKED,
-        REMOVED,
-        PREPARED
-    }
+    private static final class Absence {
+        final long fault;
+        final String node;
+        final boolean isAwaited;
 
-    private record Absence(long fault, String node, Stage stage) {}
+        /** Whether the node is ready to be added. */
+        boolean isPrepared;
+
+        /** Whether it should be back, but adding it has failed. */
+        volatile boolean isOverdue;
+
+        Absence(long fault, String node, boolean isAwaited) {
+            this.fault = fault;
+            this.node = node;
+            this.isAwaited = isAwaited;
+        }
+    }
 
     private interface Attempt {
         /**
@@ -55,12 +66,13 @@ final class Operations {
     private final Supplier<Operator> operator;
     private final StatusProbe statuses;
     private final Returns returns;
-    private @Nullable Absence absence;
+    private final Map<String, Absence> absences = new ConcurrentSkipListMap<>();
+
+    /** The changes of members that were asked for, and may have no answer yet. */
+    private final List<CompletableFuture<Void>> openChanges = new ArrayList<>();
+
     private List<String> members = List.of();
     private String problem = "";
-
-    /** Whether the absent member should be back, but adding it has failed. */
-    private volatile boolean isOverdue;
 
     /** The proofs for members that returned only at a {@link #retry}, by fault. */
     private final Map<Long, FaultOutcome> lateReturns = new HashMap<>();
@@ -98,9 +110,65 @@ final class Operations {
                                 from[0] + " was asked to hand over, and " + to + " leads");
     }
 
+    /** Sends a request, and does not wait for its answer. */
+    FaultOutcome ask(long fault, FaultAction.AdminRequest request) {
+        String node = request.node();
+        switch (request.change()) {
+            case TRANSFER -> {
+                var _ = send(request);
+            }
+            case REMOVE -> {
+                String obstacle = whyNotRemoved(node);
+                if (!obstacle.isEmpty()) {
+                    return Findings.of(Status.SKIPPED, obstacle);
+                }
+                absences.put(node, new Absence(fault, node, false));
+                openChanges.add(send(request));
+            }
+            case ADD -> {
+                Absence away = absences.get(node);
+                if (away == null || !away.isAwaited) {
+                    return Findings.of(Status.SKIPPED, node + " is not known to be removed");
+                }
+                FaultOutcome prepared = prepare(away);
+                if (prepared.status() != Status.INSTALLED) {
+                    return prepared;
+                }
+                openChanges.add(send(request));
+            }
+        }
+        return Findings.of(Status.INSTALLED, "the client was told to " + request);
+    }
+
+    private CompletableFuture<Void> send(FaultAction.AdminRequest request) {
+        Runnable work =
+                () -> {
+                    try {
+                        switch (request.change()) {
+                            case REMOVE -> operator.get().remove(request.via(), request.node());
+                            case ADD -> operator.get().add(request.via(), request.node());
+                            case TRANSFER -> operator.get().transfer(request.via(), request.node());
+                        }
+                    } catch (IOException e) {
+                        // An interrupted change often fails. The heal asks who the members are.
+                    }
+                };
+        return CompletableFuture.runAsync(
+                work, Thread.ofPlatform().daemon().name("admin-request")::start);
+    }
+
+    private String whyNotRemoved(String node) {
+        return absences.values().stream()
+                .filter(away -> away.isOverdue || away.node.equals(node))
+                .map(away -> away.node + " is still removed")
+                .findFirst()
+                .orElse("");
+    }
+
     FaultOutcome remove(long fault, String node) {
-        if (absence != null) {
-            return Findings.of(Status.SKIPPED, absence.node + " is still removed");
+        String obstacle = whyNotRemoved(node);
+        if (!obstacle.isEmpty()) {
+            return Findings.of(Status.SKIPPED, obstacle);
         }
         if (!repeat(node, via -> isMember(via, node), true)) {
             return Findings.of(Status.SKIPPED, node + " is not known to be a member" + problem);
@@ -109,7 +177,7 @@ final class Operations {
         if (before.size() < 2) {
             return Findings.of(Status.SKIPPED, node + " is the last member");
         }
-        absence = new Absence(fault, node, Stage.ASKED);
+        absences.put(node, new Absence(fault, node, true));
         boolean gone =
                 repeat(
                         node,
@@ -120,7 +188,7 @@ final class Operations {
                             return !isMember(via, node);
                         },
                         true);
-        absence = new Absence(fault, node, gone ? Stage.REMOVED : Stage.ASKED);
+
         return Findings.of(
                 gone ? Status.INSTALLED : Status.INDETERMINATE,
                 "the members are " + members + ", previously " + before + (gone ? "" : problem));
@@ -131,12 +199,22 @@ final class Operations {
      * may try again.
      */
     FaultOutcome restore(long fault) {
-        if (absence == null || absence.fault != fault) {
+        Absence away =
+                absences.values().stream()
+                        .filter(one -> one.fault == fault)
+                        .findFirst()
+                        .orElse(null);
+        if (away == null) {
             return lateReturns.getOrDefault(
                     fault, Findings.of(Status.SKIPPED, "this fault removed no member"));
         }
-        FaultOutcome outcome = bringBack(absence);
-        isOverdue = absence != null;
+        openChanges.forEach(CompletableFuture::join);
+        openChanges.clear();
+        FaultOutcome outcome = bringBack(away);
+        away.isOverdue = outcome.status() != Status.INSTALLED;
+        if (!away.isOverdue) {
+            absences.remove(away.node);
+        }
         return outcome;
     }
 
@@ -146,7 +224,8 @@ final class Operations {
      * thread may call this.
      */
     void retryOn(Lane lane) {
-        if (isOverdue && isRetryQueued.compareAndSet(false, true)) {
+        if (absences.values().stream().anyMatch(away -> away.isOverdue)
+                && isRetryQueued.compareAndSet(false, true)) {
             var _ =
                     lane.submit(
                             () -> {
@@ -158,58 +237,69 @@ final class Operations {
 
     private void retry() {
         isRetryQueued.set(false);
-        if (isOverdue && absence != null) {
-            long fault = absence.fault;
-            lateReturns.put(fault, restore(fault));
+        for (Absence away : absences.values()) {
+            if (away.isOverdue && away.isAwaited) {
+                lateReturns.put(away.fault, restore(away.fault));
+            }
         }
     }
 
-    private FaultOutcome bringBack(Absence away) {
-        long fault = away.fault;
+    /** A node loses its files only if the present leader says that it is no member. */
+    private FaultOutcome prepare(Absence away) {
         String node = away.node;
-        if (away.stage == Stage.ASKED
-                && !repeat(node, via -> isMember(via, node) || !members.isEmpty())) {
+        if (!away.isPrepared
+                && !repeat(node, via -> isMember(via, node) || !members.isEmpty(), true)) {
             return Findings.of(Status.INDETERMINATE, "the members are unknown" + problem);
         }
-        if (away.stage == Stage.REMOVED || (away.stage == Stage.ASKED && !members.contains(node))) {
-            FaultOutcome emptied =
-                    operator.get().rejoinsEmpty()
-                            ? returns.empty(fault, node)
-                            : returns.start(fault, node);
-            if (emptied.status() == Status.INSTALLED
-                    && operator.get().rejoinsEmpty()
-                    && operator.get().rejoinsRunning()) {
-                emptied = returns.start(fault, node);
-            }
-            if (emptied.status() != Status.INSTALLED) {
-                return emptied;
-            }
-            absence = new Absence(fault, node, Stage.PREPARED);
+        if (away.isPrepared || members.contains(node)) {
+            return Findings.of(Status.INSTALLED, "the members are " + members);
         }
-        boolean added =
-                repeat(
-                        node,
-                        via -> {
-                            if (!isMember(via, node)) {
-                                operator.get().add(via, node);
-                            }
-                            return isMember(via, node);
-                        });
-        if (!added) {
-            return Findings.of(Status.INDETERMINATE, "the members are " + members + problem);
-        }
+        Operator store = operator.get();
         FaultOutcome outcome =
-                Findings.all(
-                        List.of(
-                                Findings.of(Status.INSTALLED, "the members are " + members),
-                                returns.start(fault, node)));
-        absence = outcome.status() == Status.INSTALLED ? null : absence;
+                store.rejoinsEmpty()
+                        ? returns.empty(away.fault, node)
+                        : returns.start(away.fault, node);
+        if (outcome.status() == Status.INSTALLED
+                && store.rejoinsEmpty()
+                && store.rejoinsRunning()) {
+            outcome = returns.start(away.fault, node);
+        }
+        away.isPrepared = outcome.status() == Status.INSTALLED;
         return outcome;
     }
 
+    private FaultOutcome bringBack(Absence away) {
+        String node = away.node;
+        FaultOutcome prepared = prepare(away);
+        if (prepared.status() != Status.INSTALLED) {
+            return prepared;
+        }
+        boolean added =
+                !away.isPrepared
+                        || repeat(
+                                node,
+                                via -> {
+                                    if (!isMember(via, node)) {
+                                        operator.get().add(via, node);
+                                    }
+                                    return isMember(via, node);
+                                },
+                                true);
+        if (!added) {
+            return Findings.of(Status.INDETERMINATE, "the members are " + members + problem);
+        }
+        return Findings.all(
+                List.of(
+                        Findings.of(Status.INSTALLED, "the members are " + members),
+                        returns.start(away.fault, node)));
+    }
+
+    /** Leaves out the removals that were only asked for, because they may not be committed. */
     void restoreAll() {
-        if (absence != null) {
-            var _ = restore(absence.fault);
+        for (Absence away : absences.values()) {
+            if (away.isAwaited) {
+                var _ = restore(away.fault);
+            }
         }
     }
 

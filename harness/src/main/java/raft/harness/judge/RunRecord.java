@@ -1,5 +1,7 @@
 package raft.harness.judge;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
@@ -9,12 +11,14 @@ import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Outcomes;
 import raft.harness.faults.ActiveFault;
+import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.PlannedFault;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -592,6 +596,33 @@ public final class RunRecord {
                                 + ", it "
                                 + progress())
                 .named();
+    }
+
+    public boolean hasChangedMembers() {
+        return faults.values().stream()
+                .anyMatch(fault -> !fault.resolved.action().nodesThatLeave().isEmpty());
+    }
+
+    /**
+     * Returns whether the nodes that must serve are a majority, whoever the members are. A removed
+     * node need not serve, and neither does one whose sync has failed, until its next start.
+     */
+    public boolean hasSureMajority() {
+        Set<String> leaving = new HashSet<>();
+        Set<String> unsynced = new HashSet<>();
+        for (FaultRecord fault : faults.values()) {
+            FaultAction action = fault.resolved.action();
+            if (fault.mayLast()) {
+                leaving.addAll(action.nodesThatLeave());
+            }
+            if (action instanceof FaultAction.FailedSync failed && !fault.wasSkipped()) {
+                unsynced.addAll(failed.nodes());
+            } else if (action instanceof FaultAction.Kill kill && fault.wasHealed()) {
+                unsynced.removeAll(kill.nodes());
+            }
+        }
+        int excused = Sets.union(leaving, unsynced).size();
+        return excused == 0 || 2 * excused < lastStatus.size();
     }
 
     /** Says how far a stuck cluster came. */

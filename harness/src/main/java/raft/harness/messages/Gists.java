@@ -33,7 +33,9 @@ final class Gists {
         boolean asks = rpc.kind == Kind.VOTE_REQUEST;
         return new Gist(
                 rpc.seenAt,
-                Gist.Kind.valueOf(rpc.kind.name()),
+                rpc.carriesSnapshot() && rpc.prevIndex == Rpc.NONE
+                        ? Gist.Kind.SNAPSHOT
+                        : Gist.Kind.valueOf(rpc.kind.name()),
                 known(rpc.term),
                 known(asks ? rpc.lastIndex : rpc.isAppend() ? rpc.prevIndex : rpc.match),
                 known(asks ? rpc.lastTerm : rpc.prevTerm),

@@ -65,7 +65,7 @@ final class GoalCounter {
 
     void arrived(Rpc rpc) {
         NodeState receiver = rpc.to.state;
-        if (rpc.kind == Kind.SNAPSHOT) {
+        if (rpc.carriesSnapshot()) {
             reach(CoverageGoal.SNAPSHOT);
             withSnapshot.add(rpc.to);
         } else if (rpc.kind == Kind.VOTE_REQUEST || rpc.kind == Kind.PRE_VOTE) {

@@ -128,6 +128,9 @@ final class Rpc {
     /** Whether it has a field of data, in which entries may hide. */
     boolean hasData;
 
+    /** Whether it has a field of bulk data that the program's first appends did not have. */
+    boolean hasRareBulk;
+
     /** The program's word for each field of Raft that it has. */
     final Map<Name, String> spellings = new EnumMap<>(Name.class);
 
@@ -171,6 +174,16 @@ final class Rpc {
 
     boolean isAppend() {
         return kind == Kind.APPEND;
+    }
+
+    /**
+     * Returns whether it is a snapshot or a part of one. Some programs send those in an append,
+     * which then has data, but neither entries nor a place in the log.
+     */
+    boolean carriesSnapshot() {
+        boolean isBare = prevIndex == NONE && entries.isEmpty();
+        return kind == Kind.SNAPSHOT
+                || (isAppend() && (mentionsSnapshot || (isBare && hasRareBulk)));
     }
 
     boolean isNo() {

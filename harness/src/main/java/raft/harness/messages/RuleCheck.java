@@ -184,9 +184,12 @@ final class RuleCheck {
                     case VOTE_ANSWER -> rpc.isYes() ? Cue.VOTE : null;
                     case APPEND -> rpc.hasEntries() || rpc.hasData ? Cue.ENTRIES : null;
                     case APPEND_ANSWER -> Boolean.FALSE.equals(rpc.yes) ? Cue.REJECTION : null;
-                    case SNAPSHOT -> Cue.SNAPSHOT;
+                    case SNAPSHOT_ANSWER -> Cue.SNAPSHOT_ANSWER;
                     default -> null;
                 };
+        if (rpc.carriesSnapshot()) {
+            rpc.cues.add(Cue.SNAPSHOT);
+        }
         if (cue != null) {
             rpc.cues.add(cue);
         }

@@ -9,6 +9,7 @@ import raft.harness.messages.Glossary.Role;
 import tools.jackson.databind.JsonNode;
 
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Set;
 /** Fills in the kind and the fields of each message, as one {@link Dialect} reads them. */
 final class Vocabulary {
     private static final int RIVALS_MAX = 20;
+    private static final int FIRST_APPENDS = 20;
 
     private final Glossary glossary;
     private final Dialect dialect;
@@ -43,6 +45,9 @@ final class Vocabulary {
 
     /** The index before the first entry, as far as it is known. */
     private long logBase = 1;
+
+    private final Set<String> usualFields = new HashSet<>();
+    private long appendCount;
 
     Vocabulary(Glossary glossary, Dialect dialect, Reading reading, Addresses addresses) {
         this.glossary = glossary;
@@ -83,6 +88,9 @@ final class Vocabulary {
         fill(rpc, values, type);
         addresses.learn(rpc);
         values.leaveRest(addresses);
+        if (rpc.isAppend()) {
+            noteBulk(rpc);
+        }
         answersComeAlone |= rpc.kind == Kind.APPEND_ANSWER && !rpc.isAnswer && rpc.term != Rpc.NONE;
         if (rpc.kind == Kind.VOTE_ANSWER) {
             votesHaveOwnField |= values.has(Name.VOTE_GRANTED) || !rpc.type.isEmpty();
@@ -93,6 +101,17 @@ final class Vocabulary {
                         && rpc.match == Rpc.NONE
                         && (rpc.label + rpc.type).isEmpty()
                         && !votesHaveOwnField;
+    }
+
+    private void noteBulk(Rpc append) {
+        appendCount++;
+        for (Map.Entry<String, String> mark : append.marks.entrySet()) {
+            if (appendCount <= FIRST_APPENDS) {
+                usualFields.add(mark.getKey());
+            } else if (mark.getValue().equals(Trait.BULK) && !usualFields.contains(mark.getKey())) {
+                append.hasRareBulk = seen.contains(Name.PREV_LOG_INDEX);
+            }
+        }
     }
 
     /** A program may send its answers as requests, and confirm each message with a mere "ok". */

@@ -134,6 +134,9 @@ public final class Night {
         // A night keeps the combinations with which it began.
         NightOptions kept = options.with(folder.options().matrix(), options.source());
         Night night = new Night(root, kept, folder, launcher, observer);
+        if (options.subject().searches() && interrupted == null) {
+            folder.continueOutlines(root, options);
+        }
         night.canaries();
         night.tests();
         night.measureScore();

@@ -6,6 +6,7 @@ import raft.harness.files.FileFormat;
 import raft.harness.files.FileTools;
 import raft.harness.files.NewerFormatException;
 import raft.harness.files.UserJson;
+import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.shards.Shard;
 
 import tools.jackson.core.JacksonException;
@@ -27,6 +28,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -217,6 +220,20 @@ public final class NightFolder {
     /** Returns the folder in which the tests save their runs. */
     Path runs() {
         return path.resolve("runs");
+    }
+
+    /** Lets this night's searches begin where the last night of the same nodes stopped. */
+    void continueOutlines(Path root, NightOptions options) throws IOException {
+        Map<String, Integer> turns =
+                nights(root).reversed().stream()
+                        .map(NightFolder::at)
+                        .filter(night -> night.hasSubject(options.subject()))
+                        .map(night -> OutlinePosition.read(night.runs()))
+                        .filter(Objects::nonNull)
+                        .map(OutlinePosition::turns)
+                        .findFirst()
+                        .orElse(Map.of());
+        new OutlinePosition(options.shard().number(), options.shard().of(), turns).write(runs());
     }
 
     /** Returns the file that receives the standard error of a test. */

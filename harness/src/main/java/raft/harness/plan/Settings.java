@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -53,11 +54,15 @@ public record Settings(
      */
     public static Settings of(Asked byUser, Policy policy, List<String> members, long seed) {
         Asked asked = byUser.waiving(policy.waived(byUser.waived()));
-        boolean mayRestart = !asked.waived().contains(Promise.DURABILITY);
+        List<Family> unusual =
+                Stream.of(FaultKind.KILL_ONE, FaultKind.CLOCK_DRIFT)
+                        .filter(kind -> Promise.ruleOut(asked.waived(), kind))
+                        .map(FaultKind::family)
+                        .toList();
         String names =
                 faultNames(
                         asked,
-                        mayRestart ? policy : policy.without(List.of(Family.KILL)),
+                        unusual.isEmpty() ? policy : policy.without(unusual),
                         members.size());
         FaultPlan plan = asked.faults().plan();
         FaultChoice choice = plan == null ? FaultChoice.parse(names) : FaultChoice.ofPlan(plan);
@@ -67,22 +72,27 @@ public record Settings(
                 load(asked.clients(), policy.loadFor(names), policy.leastTimeout()),
                 new Faults(
                         names,
-                        mayRestart ? choice : withoutRestarts(choice, plan != null),
+                        withoutWaived(choice, asked.waived(), plan != null),
                         asked.faults().length()),
                 requireNonNullElse(asked.time(), TIME),
                 seed);
     }
 
-    private static FaultChoice withoutRestarts(FaultChoice choice, boolean isOfPlan) {
-        FaultChoice left =
-                isOfPlan
-                        ? choice
-                        : choice.within(
-                                Stream.of(FaultKind.values()).filter(FaultKind::restarts).toList());
-        if (left.kinds().stream().anyMatch(FaultKind::restarts)) {
-            throw new IllegalArgumentException(
-                    "--waive durability restarts no node, but these faults do; choose others, such"
-                            + " as --faults storm");
+    private static FaultChoice withoutWaived(
+            FaultChoice choice, Set<Promise> waived, boolean isOfPlan) {
+        List<FaultKind> ruledOut =
+                Stream.of(FaultKind.values())
+                        .filter(kind -> Promise.ruleOut(waived, kind))
+                        .toList();
+        FaultChoice left = isOfPlan || ruledOut.isEmpty() ? choice : choice.within(ruledOut);
+        for (FaultKind kind : left.kinds()) {
+            if (ruledOut.contains(kind)) {
+                throw new IllegalArgumentException(
+                        (kind.restarts()
+                                        ? "--waive durability restarts no node"
+                                        : "--waive wrong-clocks changes no clock")
+                                + ", but these faults do; choose others, such as --faults storm");
+            }
         }
         return left;
     }

@@ -104,6 +104,10 @@ final class ClientLauncher implements AutoCloseable {
         return client;
     }
 
+    synchronized boolean sharesProcess() {
+        return shared != null;
+    }
+
     /** Takes a process that offers to serve all clients, and returns its first client's line. */
     synchronized ClientLine share(ClientLine.Own offered) {
         if (shared != null || closed) {

@@ -30,6 +30,9 @@ final class ClientPrograms implements SystemClients {
 
     private static final int FIRST_PROGRAMS_MAX = 4;
 
+    /** Clients that share a process are cheap. */
+    private static final int FIRST_SHARED_MAX = 8;
+
     private final ClientLauncher launcher;
     private final Path folder;
     private final ClientPool pool;
@@ -105,11 +108,14 @@ final class ClientPrograms implements SystemClients {
                 Math.clamp(
                         Math.ceilDiv(concurrency, pool.names().size()),
                         FIRST_PROGRAMS_MIN,
-                        FIRST_PROGRAMS_MAX);
+                        launcher.sharesProcess() ? FIRST_SHARED_MAX : FIRST_PROGRAMS_MAX);
         String writer = routing.lastWriter();
         pool.startFor(
                 concurrency,
-                node -> Math.min(concurrency, node.equals(writer) ? FIRST_PROGRAMS_MAX : share));
+                node ->
+                        Math.min(
+                                concurrency,
+                                node.equals(writer) ? Math.max(FIRST_PROGRAMS_MAX, share) : share));
         probes.warmUp();
     }
 

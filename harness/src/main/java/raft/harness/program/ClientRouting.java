@@ -94,6 +94,10 @@ final class ClientRouting {
         }
     }
 
+    void leads(String node) {
+        writeTo.remove(node);
+    }
+
     private String after(String node) {
         return names.get((names.indexOf(node) + 1) % names.size());
     }

@@ -206,6 +206,11 @@ public final class UserClient {
         }
 
         @Override
+        public void leads(String node) {
+            programs.routing().leads(node);
+        }
+
+        @Override
         public List<String> warnings() {
             return programs.warnings();
         }

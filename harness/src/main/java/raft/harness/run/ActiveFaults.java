@@ -9,6 +9,7 @@ import raft.harness.faults.Findings;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
+import raft.harness.faults.View;
 import raft.harness.judge.RunRecord;
 
 import java.util.HashMap;
@@ -56,6 +57,13 @@ final class ActiveFaults {
     }
 
     private final Run run;
+    private final DirectedRequests requests;
+
+    /** The node that each fault picked first. */
+    private final Map<Long, String> chosen = new HashMap<>();
+
+    /** How many ends of processes came before the heal of a fault that may cause them. */
+    private long explainedExitCount;
 
     /** Every fault that was injected, by id. Healed faults stay here. */
     private final Map<Long, Fault> injected = new HashMap<>();
@@ -68,16 +76,20 @@ final class ActiveFaults {
     /** The last time at which an injection or a heal was in progress. */
     private long changedMillis;
 
-    ActiveFaults(Run run) {
+    ActiveFaults(Run run, DirectedRequests requests) {
+        this.requests = requests;
         this.run = run;
     }
 
     // ---- Injecting and healing ----
 
     void inject(PlannedFault planned, long endMillis) {
+        View view = run.state.view();
         ActiveFault resolved =
                 new ActiveFault(
-                        planned.id(), planned.kind().label(), planned.resolve(run.state.view()));
+                        planned.id(), planned.kind().label(), planned.resolve(view, chosen));
+        chosen.put(planned.id(), planned.node(view, chosen));
+        requests.faultAsked(planned);
         Fault fault = new Fault(planned, resolved, run.await(planned.until()), endMillis);
         injected.put(planned.id(), fault);
         installing.put(planned.id(), fault);
@@ -88,6 +100,7 @@ final class ActiveFaults {
                 run.state.leaderTerm(),
                 run.state.mustElect(resolved.action()),
                 planned.target() == Target.LEADER
+                        && planned.needsLeader()
                         && run.state.leader() == null
                         && run.cluster.nodes().size() > 1,
                 run.now());
@@ -132,9 +145,15 @@ final class ActiveFaults {
             throw new IllegalStateException("unexpected result for a fault: " + change);
         }
         run.record.faultChanged(change, run.now());
+        requests.faultChanged(fault.planned, change.injected());
         if (change.injected()) {
             started(fault, change.outcome().status() == FaultOutcome.Status.SKIPPED);
         } else {
+            if (run.plan.isPaced()
+                    && mayEndNode(fault.planned)
+                    && change.outcome().status() == FaultOutcome.Status.INSTALLED) {
+                explainedExitCount = exitCount();
+            }
             run.state.faultEnded(change.faultId(), run.now());
             run.state.beginRecovery(run.now());
         }
@@ -173,15 +192,25 @@ final class ActiveFaults {
         if (!installing.isEmpty() || !healing.isEmpty()) {
             changedMillis = nowMillis;
         }
+        if (waits().anyMatch(Wait::countsWrites)) {
+            changedMillis = Math.max(changedMillis, run.state.lastWriteNanos() / 1_000_000);
+        }
         long nextMillis = Long.MAX_VALUE;
         for (Fault fault : List.copyOf(inForce.values())) {
             Trigger until = fault.planned.until();
             long latestMillis =
                     Math.max(fault.earliestEndMillis, changedMillis) + untilPatienceMillis();
+            if (run.plan.isPaced() && run.plan.isStorm() && fault.until.awaitsFault()) {
+                // The other fault must run out of patience first, or the heals would lose their
+                // order.
+                latestMillis += run.electionMillis();
+            }
             boolean hasHappened = fault.until.isOver(nowMillis);
             nextMillis = Math.min(nextMillis, fault.until.wakeMillis(nowMillis));
             if (fault.earliestEndMillis > nowMillis) {
                 nextMillis = Math.min(nextMillis, fault.earliestEndMillis);
+            } else if (isOpenRemoval(fault.planned) && (!isQuiet() || run.state.isRecovering())) {
+                continue;
             } else if (awaitsMajority(fault)) {
                 if (run.now() - changedMillis * 1_000_000 >= run.stallNanos()) {
                     giveUpOnMajority(fault);
@@ -228,6 +257,7 @@ final class ActiveFaults {
         if (isAlone
                 && !run.cluster.mayRightlyStall()
                 && !run.cluster.mayHaveOtherVoters()
+                && !run.record.hasChangedMembers()
                 && run.record.faults().stream().noneMatch(RunRecord.FaultRecord::wasLeftInForce)
                 && run.state.hasWrittenInVain()
                 && run.record.hadDataAt(run.now())
@@ -264,7 +294,7 @@ final class ActiveFaults {
     private static boolean isProvenByAnswers(Fault fault) {
         FaultKind.Family family = fault.planned.kind().family();
         FaultAction action = fault.resolved.action();
-        return family == FaultKind.Family.MEMBERSHIP
+        return action instanceof FaultAction.Membership
                 || family == FaultKind.Family.CLOCK
                 || action instanceof FaultAction.LogDamage
                 || action instanceof FaultAction.FailedSync;
@@ -272,18 +302,52 @@ final class ActiveFaults {
 
     // ---- Questions ----
 
+    /**
+     * Such a removal may be in the log of a deposed leader only. Its heal may delete the node's
+     * files, so it waits until all other faults are healed and a write has been committed.
+     */
+    static boolean isOpenRemoval(PlannedFault fault) {
+        return fault.kind() == FaultKind.MEMBERSHIP_ASK_REMOVE;
+    }
+
+    /** Returns whether no fault is left but open removals. */
+    boolean isQuiet() {
+        return installing.isEmpty()
+                && healing.isEmpty()
+                && inForce().allMatch(ActiveFaults::isOpenRemoval);
+    }
+
+    /** A node may stop on purpose when it is removed, or when a sync fails. */
+    private static boolean mayEndNode(PlannedFault fault) {
+        return fault.kind().family() == FaultKind.Family.MEMBERSHIP
+                || fault.kind() == FaultKind.DISK_SYNC_FAILS_ONCE;
+    }
+
+    private long exitCount() {
+        return run.cluster.exits().stream().filter(exit -> !exit.provoked()).count();
+    }
+
+    /** Returns whether a node has ended by itself, and no heal will start it again. */
+    boolean hasLostNode() {
+        return unhealed().noneMatch(ActiveFaults::mayEndNode) && exitCount() > explainedExitCount;
+    }
+
     long patienceNanos() {
         return Math.max(PATIENCE_NANOS, run.cluster.longestRestartMillis() * 1_000_000);
     }
 
     /** Returns whether a node is being started again. */
     boolean isRestarting() {
-        return healing.values().stream().anyMatch(fault -> fault.resolved.action().mayRestart());
+        return healing.values().stream()
+                .anyMatch(
+                        fault ->
+                                fault.resolved.action().mayRestart()
+                                        || isOpenRemoval(fault.planned));
     }
 
     /** Returns whether the active faults, if any, must let the cluster take writes. */
     boolean allowsWrites() {
-        return installing.isEmpty() && healing.isEmpty() && (inForce.isEmpty() || awaitsMajority());
+        return installing.isEmpty() && healing.isEmpty() && (isQuiet() || awaitsMajority());
     }
 
     boolean hasInjectedAny() {

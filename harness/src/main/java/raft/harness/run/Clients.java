@@ -24,6 +24,8 @@ import java.util.Map;
  * starts and ends here.
  */
 final class Clients {
+    final DirectedRequests directed;
+
     private final Run run;
     private final Workload workload;
     private final FinalWrites finalWrites;
@@ -39,6 +41,7 @@ final class Clients {
     Clients(Run run, Workload workload) {
         this.run = run;
         this.workload = workload;
+        this.directed = new DirectedRequests(run, workload);
         this.finalWrites = new FinalWrites(workload.profile().data());
         this.serving = new ArrayList<>(run.cluster.nodes());
         for (long process = 0; process < run.options.concurrency(); process++) {
@@ -77,15 +80,37 @@ final class Clients {
      * @param node the node to ask, or null for the one that the process is bound to
      */
     void invoke(long process, Operation operation, @Nullable String node) {
+        invoke(process, operation, node, run.options.operationTimeoutNanos());
+    }
+
+    /** Starts the directed requests that are due. Returns when to call again. */
+    long sendDirected() {
+        while (!free.isEmpty()) {
+            long process = free.getLast();
+            DirectedRequests.Request next = directed.next(process);
+            if (next == null) {
+                break;
+            }
+            invoke(process, next.operation(), next.node(), next.timeoutNanos());
+        }
+        return directed.wakeNanos();
+    }
+
+    private void invoke(
+            long process, Operation operation, @Nullable String node, long timeoutNanos) {
         free.remove(Long.valueOf(process));
         Invocation asked =
                 Invocation.of(
                         process,
                         node == null ? nodeOf(process) : node,
                         operation,
-                        run.options.operationTimeoutNanos(),
+                        timeoutNanos,
                         workload.profile().retry());
-        outstanding.put(process, run.write(chronicle -> chronicle.invoked(asked, run.now())));
+        HistoryEvent invocation = run.write(chronicle -> chronicle.invoked(asked, run.now()));
+        outstanding.put(process, invocation);
+        if (!asked.isRead()) {
+            run.state.writeInvoked(invocation.index());
+        }
         run.record.invoked(asked);
         finalWrites.invoked(operation);
         run.cluster.invoke(asked);
@@ -114,12 +139,13 @@ final class Clients {
         finalWrites.completed(event);
         if (!asked.isRead()) {
             if (event.type() == Type.OK) {
-                run.state.acknowledged();
+                run.state.acknowledged(invocation.index());
             }
             run.state.writeEnded(RunRecord.isDecided(event), run.now());
         }
         avoidUnsupportedCas(event);
         workload.completed(event);
+        directed.completed(event, invocation, asked.isRead());
         return event;
     }
 

@@ -45,6 +45,11 @@ final class ClusterState {
     private long newestCommitIndex;
     private List<String> voters;
     private long acknowledgedCount;
+
+    // The places in the history at which the newest write began, and the newest acknowledged one.
+    private long invokedIndex = -1;
+    private long acknowledgedIndex = -1;
+
     private long firstLeaderMillis;
 
     /** When the cluster began to recover; -1 if it has decided a write since then. */
@@ -136,6 +141,10 @@ final class ClusterState {
         return recoveringSinceNanos >= 0;
     }
 
+    long lastWriteNanos() {
+        return lastWriteNanos;
+    }
+
     long recoveringSinceNanos() {
         return recoveringSinceNanos;
     }
@@ -188,7 +197,8 @@ final class ClusterState {
     long mark(Trigger trigger) {
         return switch (trigger) {
             case Trigger.LeaderElected ignored -> newestTerm;
-            case Trigger.WriteAcknowledged ignored -> acknowledgedCount;
+            case Trigger.WriteAcknowledged _, Trigger.Writes _ -> acknowledgedCount;
+            case Trigger.NewWrite _ -> invokedIndex;
             case Trigger.LogLine(String text) -> lineCounts.getOrDefault(text, 0L);
             case Trigger.Heard(Cue cue) -> heardCounts.getOrDefault(cue, 0L);
             default -> 0;
@@ -210,6 +220,8 @@ final class ClusterState {
             case Trigger.LeaderElected ignored -> leader != null && leaderTerm > mark;
             case Trigger.LogIndex(long index) -> newestCommitIndex >= index;
             case Trigger.WriteAcknowledged ignored -> acknowledgedCount > mark;
+            case Trigger.Writes(long count) -> acknowledgedCount >= mark + count;
+            case Trigger.NewWrite _ -> acknowledgedIndex > mark;
             case Trigger.LogLine(String text) -> lineCounts.getOrDefault(text, 0L) > mark;
             case Trigger.OfFault(long id, Stage stage) ->
                     switch (stage) {
@@ -259,7 +271,12 @@ final class ClusterState {
         }
     }
 
-    void acknowledged() {
+    void writeInvoked(long index) {
+        invokedIndex = index;
+    }
+
+    void acknowledged(long invocationIndex) {
+        acknowledgedIndex = Math.max(acknowledgedIndex, invocationIndex);
         acknowledgedCount++;
     }
 

@@ -1,5 +1,7 @@
 package raft.harness.run;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 import raft.harness.workload.DataType;
@@ -92,6 +94,11 @@ final class EpisodeWorkload implements Workload {
             written.add(completion.key());
         }
         inner.completed(completion);
+    }
+
+    @Override
+    public @Nullable Operation extraWrite(boolean isLasting) {
+        return inner.extraWrite(isLasting);
     }
 
     @Override

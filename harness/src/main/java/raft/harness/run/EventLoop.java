@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.HistoryEvent.Type;
 import raft.harness.cluster.Completion;
-import raft.harness.cluster.Exit;
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.ClientPattern;
 import raft.harness.faults.FaultKind;
 
 import java.io.IOException;
@@ -79,8 +79,11 @@ final class EventLoop {
      * which to call this method again.
      */
     long look() {
-        boolean isOut = run.state.isRecovering() && faults.allowsWrites();
-        return look(isOut ? run.now() - run.state.recoveringSinceNanos() : 0);
+        long sinceNanos = Math.max(run.state.recoveringSinceNanos(), run.state.lastWriteNanos());
+        return look(
+                run.steering != null && faults.hasInjectedAny() && faults.allowsWrites()
+                        ? run.now() - sinceNanos
+                        : 0);
     }
 
     /**
@@ -91,7 +94,10 @@ final class EventLoop {
             run.steering.look(
                     faults.isRestarting(),
                     faults.inForce()
-                            .anyMatch(fault -> fault.kind().family() == FaultKind.Family.PACKETS),
+                            .anyMatch(
+                                    fault ->
+                                            fault.kind().family() == FaultKind.Family.PACKETS
+                                                    || fault.clients() == ClientPattern.BURST),
                     outageNanos);
         }
         if (!observing && run.now() >= nextObserveNanos) {
@@ -169,7 +175,7 @@ final class EventLoop {
         if (run.plan.isPaced()
                 && run.record.crashNanos < 0
                 && !nodes.stream().allMatch(NodeStatus::reachable)
-                && !run.cluster.exits().stream().allMatch(Exit::provoked)) {
+                && faults.hasLostNode()) {
             run.record.crashNanos = run.now();
         }
         run.record

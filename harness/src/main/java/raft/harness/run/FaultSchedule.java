@@ -103,7 +103,7 @@ final class FaultSchedule {
         if (run.state.isRecovering()
                 && run.now() - run.state.recoveringSinceNanos() >= run.stallNanos()
                 && run.state.hasWrittenInVain()
-                && active.unhealed().findAny().isEmpty()
+                && active.isQuiet()
                 && run.record.hadDataAt(run.now())) {
             run.record.stuckNanos = run.stallNanos();
         }
@@ -158,8 +158,7 @@ final class FaultSchedule {
      * also waits until a leader is known, so that it does not hit a follower.
      */
     private boolean isTriggered(PlannedFault fault, Wait wait, long nowMillis) {
-        return wait.isOver(nowMillis)
-                && !(fault.target().needsLeader() && run.state.awaitsLeader());
+        return wait.isOver(nowMillis) && !(fault.needsLeader() && run.state.awaitsLeader());
     }
 
     /**

@@ -144,7 +144,7 @@ public final class Interpreter {
         this.stopRequested = stopRequested;
         run = new Run(cluster, plan, options, history, episodes == null ? null : episodes.steering);
         clients = new Clients(run, this.workload);
-        faults = new ActiveFaults(run);
+        faults = new ActiveFaults(run, clients.directed);
         schedule = new FaultSchedule(run, faults);
         loop = new EventLoop(run, clients, schedule, faults, observer, progress);
     }
@@ -205,6 +205,7 @@ public final class Interpreter {
                 episodes.workload.setRecovering(awaitsWrite(), run.now());
             }
             wakeNanos = Math.min(Math.min(wakeNanos, endNanos), loop.look());
+            wakeNanos = Math.min(wakeNanos, clients.sendDirected());
             switch (workload.next(run.now(), clients.free())) {
                 case Workload.Next.Do(long process, Operation operation) -> {
                     clients.invoke(process, operation, null);
@@ -220,7 +221,7 @@ public final class Interpreter {
         long outageNanos = run.now() - run.state.recoveringSinceNanos();
         return run.state.isRecovering()
                 && outageNanos < 2 * run.electionMillis() * 1_000_000
-                && faults.unhealed().findAny().isEmpty();
+                && faults.isQuiet();
     }
 
     /**
@@ -234,7 +235,7 @@ public final class Interpreter {
         schedule.end();
         heal(fault -> fault.kind().family() != FaultKind.Family.MEMBERSHIP);
         faults.reopenUnprovenHeals();
-        heal(fault -> true);
+        heal(fault -> !ActiveFaults.isOpenRemoval(fault));
         if (hurries()) {
             return;
         }

@@ -56,16 +56,16 @@ final class Run {
         return new Wait(state, trigger, now() / 1_000_000, this::patienceMillis);
     }
 
-    /**
-     * A storm in virtual time is planned before anybody knows whether the lab can read the
-     * messages.
-     */
+    /** A storm skips the wait for an event that cannot come, or that the lab cannot see. */
     private long patienceMillis(Trigger step) {
         boolean isInVain =
-                step instanceof Trigger.Heard
-                        && plan.isStorm()
-                        && !plan.isPaced()
-                        && !cluster.hearsRaft();
+                plan.isStorm()
+                        && switch (step) {
+                            case Trigger.Heard _ -> !cluster.hearsRaft();
+                            case Trigger.LeaderElected _ ->
+                                    plan.isPaced() && cluster.nodes().size() == 1;
+                            default -> false;
+                        };
         return isInVain ? 0 : PATIENCE_ELECTIONS * electionMillis();
     }
 

@@ -30,7 +30,7 @@ public interface Steering {
     /**
      * The run calls this in each turn of its loop.
      *
-     * @param isNetworkSlow whether a fault delays or loses some packets
+     * @param isNetworkSlow whether a fault delays or loses some packets, or adds a burst of writes
      * @param outageNanos how long the cluster has taken no write although no fault prevents that
      */
     void look(boolean isRestarting, boolean isNetworkSlow, long outageNanos);

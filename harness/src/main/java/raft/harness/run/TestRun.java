@@ -132,7 +132,7 @@ public final class TestRun {
     private static final String SELF_TEST_FILE = "self-test.jsonl";
     private static final String FAST_CLOCKS =
             "the clocks ran fast, so a crash, a stall or a stale read counts only if it happens"
-                    + " again at true speed";
+                    + " at true speed";
 
     /** Replaced if the cluster is slow, and after a steered run. */
     private Work work;
@@ -599,7 +599,11 @@ public final class TestRun {
             }
         } finally {
             judgments.addAll(nodes.findings(record));
-            mustProgress &= !cluster.mayRightlyStall();
+            if (plan.isPaced() && !drawsPlan) {
+                cluster.failedRestarts()
+                        .forEach(line -> judgments.add(Judgment.violation(Rules.CRASH, line)));
+            }
+            mustProgress &= !cluster.mayRightlyStall() && record.hasSureMajority();
             goals = ReachedGoals.of(record, cluster);
             exits = cluster.exits();
             warnings = cluster.warnings();

@@ -48,6 +48,13 @@ final class Wait {
 
     /** The last event of a trigger can cease to hold, as a new leader can be deposed. */
     boolean isOver(long nowMillis) {
+        if (countsWrites() && !isFirstStep && nowMillis < endMillis) {
+            endMillis =
+                    Math.max(
+                            endMillis,
+                            state.lastWriteNanos() / 1_000_000
+                                    + patienceMillis.applyAsLong(steps.getFirst()));
+        }
         while (nowMillis >= endMillis || state.happened(steps.getFirst(), mark)) {
             if (steps.size() == 1) {
                 return true;
@@ -57,6 +64,15 @@ final class Wait {
             begin(nowMillis);
         }
         return false;
+    }
+
+    boolean awaitsFault() {
+        return steps.getFirst() instanceof Trigger.OfFault;
+    }
+
+    /** Returns whether each write brings the end of the present step nearer. */
+    boolean countsWrites() {
+        return steps.getFirst() instanceof Trigger.Writes writes && !state.happened(writes, mark);
     }
 
     /** Returns when the present step ends by itself; {@code Long.MAX_VALUE} if it does not. */

@@ -21,9 +21,19 @@ public record Calibration(
     private static final long TRUE_ELECTION_MILLIS_MIN = 60;
 
     private static final long TRUE_HEARTBEAT_MILLIS_MIN = 2;
+
+    /** The launcher and the client act within a tenth of this time. */
+    private static final long EXACT_ELECTION_MILLIS_MIN = 300;
+
     private static final int SPEED_MAX = 500;
     private static final int PATIENT_ELECTIONS = 4;
     private static final int WRITES_PER_TIMEOUT = 8;
+
+    /** Returns the highest speed at which a fault can hit a small part of an election. */
+    int exactSpeedMax() {
+        return Math.clamp(
+                Math.round((double) electionMillis / EXACT_ELECTION_MILLIS_MIN), 1, SPEED_MAX);
+    }
 
     int speedMax() {
         return Math.clamp(

@@ -36,7 +36,7 @@ final class Calibrator {
     private static final int CUTS_MAX = 3;
 
     /** A cut that has taken longer in true time is not repeated. */
-    private static final long QUICK_CUT_MILLIS = 1_000;
+    private static final long QUICK_CUT_MILLIS = 2_000;
 
     private static final long SLOW_ELECTION_MILLIS = 3_000;
     private static final int HEARTBEATS_PER_ELECTION_MAX = 20;

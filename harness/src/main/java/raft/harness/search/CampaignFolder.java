@@ -372,6 +372,23 @@ public final class CampaignFolder {
         return Stream.of(wholeScenario(seed), scenario(seed));
     }
 
+    /** Adds a line to findings.jsonl, so that other programs can follow a search in real time. */
+    void found(Finding finding, double seconds) throws IOException {
+        Map<String, Object> line = new LinkedHashMap<>();
+        line.put("seconds", seconds);
+        line.put("rule", finding.rule());
+        line.put("staleRead", finding.kind() == Finding.Kind.STALE_READ);
+        line.put(
+                "preconditions",
+                finding.preconditions().stream().map(Precondition::words).toList());
+        line.put("run", finding.run().folder().toString());
+        Files.writeString(
+                path.resolve("findings.jsonl"),
+                JSON.writeValueAsString(FileFormat.FINDING_LINES.stamped(line)) + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+
     /** Saves a failure. */
     public void failed(Failure failure) throws IOException {
         Files.writeString(

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Tries at true speed, on new clusters, what has happened with fast clocks. Such clusters need much
@@ -21,9 +22,14 @@ import java.util.List;
  */
 final class Confirmation {
     /** How long the faults of a run may go on. */
-    private static final int ELECTIONS = 10;
+    private static final int ELECTIONS = 15;
 
-    private static final Duration TIME_MIN = Duration.ofSeconds(15);
+    private static final Duration TIME_MIN = Duration.ofSeconds(20);
+
+    /** A run ends at its time limit, or at the finding. */
+    private static final int ROUNDS = 8;
+
+    private static final int RUNS_MAX = 3;
 
     final Finding suspicion;
     final Deadline deadline;
@@ -32,12 +38,16 @@ final class Confirmation {
     private final List<RunPool.Job> jobs = new ArrayList<>();
     private @Nullable Finding confirmed;
     private boolean wasTried;
+    private final Consumer<Finding> others;
 
     /**
      * @param patience how long the whole plan may go on, for a bug that needs a long past; zero to
      *     try only its last episodes
+     * @param others receives what the runs show instead
      */
-    Confirmation(Finding suspicion, RunPool pool, Duration patience) throws IOException {
+    Confirmation(Finding suspicion, RunPool pool, Duration patience, Consumer<Finding> others)
+            throws IOException {
+        this.others = others;
         this.suspicion = suspicion;
         this.pool = pool;
         long electionMillis = suspicion.run().scenario().plan().electionMillis();
@@ -71,7 +81,7 @@ final class Confirmation {
             FaultPlan last =
                     PlanParts.joined(
                             whole.plan(), isWhole ? episodes : PlanParts.last(episodes, count));
-            FaultPlan plan = PlanParts.early(PlanParts.repeated(last, PlanParts.rounds(last)));
+            FaultPlan plan = PlanParts.early(PlanParts.repeated(last, ROUNDS));
             all.add(base.with(plan).lasting((isWhole ? patience : time).toNanos()));
             // With fast clocks all work seems slow, and a slow network comes close to that. But a
             // stall counts only without such a fault.
@@ -90,18 +100,20 @@ final class Confirmation {
             return true;
         }
         if (!waiting.isEmpty()
-                && ((pool.startsCheaply() && pool.hasBooted())
+                && ((pool.startsCheaply() && pool.hasBooted() && jobs.size() < RUNS_MAX)
                         || (jobs.isEmpty() && !pool.isAnyStarting()))) {
             jobs.add(pool.replay(waiting.removeFirst(), suspicion, true, this::ended));
         }
         return false;
     }
 
-    private void ended(RunResult run) {
+    private void ended(RunResult run) throws IOException {
         Finding shown = run.wasAborted() ? null : Finding.of(run);
         wasTried |= run.isComplete();
         if (confirmed == null && suspicion.isSame(shown)) {
             confirmed = shown;
+        } else if (shown != null) {
+            others.accept(shown);
         }
     }
 

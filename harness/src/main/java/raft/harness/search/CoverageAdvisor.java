@@ -69,12 +69,8 @@ public record CoverageAdvisor(
         return User.ofProcess().isRoot() ? "" : "root (sudo)";
     }
 
-    /** A removed node is restarted before it joins again. */
     private String toChangeMembers() {
-        String lack =
-                unlessWatched(
-                        CoverageGoal.MEMBER_REMOVED,
-                        "remove_member in the client (docs/clients.md)");
-        return lack.isEmpty() ? toRestart() : lack;
+        return unlessWatched(
+                CoverageGoal.MEMBER_REMOVED, "remove_member in the client (docs/clients.md)");
     }
 }

@@ -3,6 +3,7 @@ package raft.harness.search;
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
+import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Outcome;
@@ -17,6 +18,8 @@ import raft.harness.why.Diagnosis;
 import java.io.IOException;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +30,7 @@ import java.util.stream.Stream;
  * @param failedCount how many of {@code runCount} runs of the same plan have shown it on a new
  *     cluster. If none has, the runs played only the last faults
  * @param rounds how often that plan repeats the same faults
+ * @param preconditions those of the episodes in which it showed
  */
 public record Finding(
         Kind kind,
@@ -35,7 +39,9 @@ public record Finding(
         RunResult run,
         int failedCount,
         int runCount,
-        int rounds) {
+        int rounds,
+        Set<Precondition> preconditions) {
+
     /** The most serious kind comes first. */
     public enum Kind {
         LOST_WRITE("a lost or wrong write", true),
@@ -63,14 +69,33 @@ public record Finding(
     }
 
     private Finding(Kind kind, String rule, String words, RunResult run) {
-        this(kind, rule, words, run, 0, 0, 1);
+        this(kind, rule, words, run, 0, 0, 1, Set.of());
     }
 
     private static final List<Rule> OF_PROCESSES =
             List.of(Rules.CRASH, Rules.PROGRAM, Rules.LOG_LINE);
 
     /** Returns null if the run has no violation. A broken rule is the cause of what follows it. */
-    static @Nullable Finding of(RunResult run) {
+    static @Nullable Finding of(RunResult run) throws IOException {
+        Finding worst = worstOf(run);
+        if (worst == null) {
+            return null;
+        }
+        // The reads that show a lost write often begin the next episode.
+        List<List<PlannedFault>> last =
+                PlanParts.last(worst.episodes(), worst.kind == Kind.LOST_WRITE ? 2 : 1);
+        return new Finding(
+                worst.kind,
+                worst.rule,
+                worst.words,
+                run,
+                0,
+                0,
+                1,
+                Precondition.of(run.scenario().options().nodeCount(), last));
+    }
+
+    private static @Nullable Finding worstOf(RunResult run) {
         if (run.outcome() != Outcome.VIOLATION) {
             return null;
         }
@@ -109,17 +134,56 @@ public record Finding(
                 : rule.isLiveness() ? Kind.STALL : Kind.BROKEN_RULE;
     }
 
+    /** Returns its kind and its preconditions in words. */
+    public String title() {
+        return kind.words
+                + (preconditions.isEmpty()
+                        ? ""
+                        : preconditions.stream()
+                                .map(Precondition::words)
+                                .collect(Collectors.joining(", ", " [", "]")));
+    }
+
     boolean isSame(@Nullable Finding other) {
         return other != null && kind == other.kind && rule.equals(other.rule);
     }
 
+    /**
+     * Returns whether the bug behind this finding may also have caused the other one. Changes of
+     * members have code of their own, and so bugs of their own.
+     */
+    boolean explains(Finding other) {
+        return isSame(other)
+                && other.preconditions.containsAll(preconditions)
+                && changesMembers() == other.changesMembers();
+    }
+
+    private boolean changesMembers() {
+        return preconditions.stream().anyMatch(Precondition::changesMembers);
+    }
+
     Finding seenIn(int failed, int all, int roundCount) {
-        return new Finding(kind, rule, words, run, failed, all, roundCount);
+        return new Finding(kind, rule, words, run, failed, all, roundCount, preconditions);
     }
 
     /** Returns whether it counts without a second try at true speed. */
-    boolean isCertain() {
-        return kind.countsAtAnySpeed || run.topSpeed() == 1;
+    boolean isCertain() throws IOException {
+        if (kind.countsAtAnySpeed || run.topSpeed() == 1) {
+            return true;
+        }
+        // An overload can end in a stall much later, but not in a stale read.
+        List<List<PlannedFault>> episodes = kind == Kind.STALL ? List.of() : episodes();
+        return !episodes.isEmpty() && episodes.getLast().getFirst().id() >= run.trueFromFault();
+    }
+
+    /** Returns whether it is the crash of a node that the lab could not start again. */
+    boolean showsFailedRestart() {
+        return kind == Kind.CRASH
+                && run.results().faults().stream()
+                        .anyMatch(
+                                fault ->
+                                        "indeterminate".equals(fault.healed())
+                                                && FaultKind.ofLabel(fault.kind()).restarts());
     }
 
     /** Returns whether the explanation of its run says that a node has forgotten something. */

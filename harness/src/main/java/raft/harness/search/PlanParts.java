@@ -108,9 +108,27 @@ final class PlanParts {
     static FaultPlan repeated(FaultPlan plan, int count) {
         FaultPlan all = plan;
         for (int round = 1; round < count; round++) {
-            all = all.followedBy(plan, all.faults().size());
+            all =
+                    all.followedBy(
+                            plan, all.faults().size() - plan.faults().size() + lastToEnd(plan));
         }
         return all;
+    }
+
+    /** Returns the ID at the end of the longest chain of heals that follows the last start. */
+    private static long lastToEnd(FaultPlan plan) {
+        List<Long> chain = new ArrayList<>(List.of((long) plan.faults().size()));
+        for (int i = 0; i < chain.size(); i++) {
+            for (PlannedFault fault : plan.faults()) {
+                Trigger.OfFault awaited = Trigger.awaited(fault.until());
+                if (awaited != null
+                        && awaited.id() == chain.get(i)
+                        && !chain.contains(fault.id())) {
+                    chain.add(fault.id());
+                }
+            }
+        }
+        return chain.getLast();
     }
 
     /**

@@ -6,11 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.ScaledClock;
+import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultKind;
+import raft.harness.judge.RunRecord;
 import raft.harness.plan.episodes.ClusterCapabilities;
 
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** What the real runner has learned about a program from all its clusters. Thread-safe. */
@@ -21,15 +24,21 @@ final class ProgramProfile {
     /** After this many failed starts with the launcher, and no other, the nodes run without it. */
     private static final int LAUNCHER_TRIES = 2;
 
+    private static final int SMALL_GAIN = 4;
+
     private final Consumer<String> notices;
     private @Nullable Calibration calibration;
     private double cruising = 1;
     private double startSeconds;
     private double bootSeconds;
+    private double quickestStartSeconds = Double.MAX_VALUE;
     private boolean isRaft;
     private boolean knowsLeader;
+    private boolean hasSynced;
+    private boolean hasMissedSync;
     private boolean hasStartedWithLauncher;
     private int launcherFailures;
+    private int startingCount;
     private boolean keepsTrueTime;
 
     /**
@@ -68,15 +77,30 @@ final class ProgramProfile {
     }
 
     /** A young cluster has sent too few messages to show what earlier ones have shown. */
-    synchronized void learnFrom(Cluster cluster) {
+    synchronized void learnFrom(Cluster cluster, RunRecord record) {
+        for (RunRecord.FaultRecord fault : record.faults()) {
+            if (fault.resolved.action() instanceof FaultAction.OfSyncs) {
+                hasSynced |= fault.wasInstalled();
+                hasMissedSync |= !fault.wasInstalled();
+            }
+        }
         isRaft |= cluster.hearsRaft();
         knowsLeader |= cluster.whyNoLeader().isEmpty();
     }
 
     synchronized ClusterCapabilities capabilities(Cluster cluster) {
+        Set<FaultKind> possible = Sets.complementOf(cluster.impossible().keySet(), FaultKind.class);
+        // Each of these would wait for seconds for a sync that never comes.
+        if (hasMissedSync && !hasSynced) {
+            possible.removeAll(
+                    Set.of(
+                            FaultKind.DISK_SLOW,
+                            FaultKind.DISK_SLOW_FOLLOWERS,
+                            FaultKind.DISK_SYNC_FAILS_ONCE));
+        }
         return new ClusterCapabilities(
                 cluster.nodes(),
-                Sets.complementOf(cluster.impossible().keySet(), FaultKind.class),
+                possible,
                 Objects.requireNonNull(calibration).electionMillis(),
                 isRaft,
                 knowsLeader);
@@ -89,8 +113,13 @@ final class ProgramProfile {
      */
     synchronized void started(ScaledClock clock, double seconds, double boot) {
         hasStartedWithLauncher |= clock.isAdjustable();
+        quickestStartSeconds = Math.min(quickestStartSeconds, seconds);
         bootSeconds = startSeconds == 0 ? boot : (bootSeconds + boot) / 2;
         startSeconds = startSeconds == 0 ? seconds : (startSeconds + seconds) / 2;
+    }
+
+    synchronized void setStarting(boolean begins) {
+        startingCount += begins ? 1 : -1;
     }
 
     synchronized void failedToStart(ScaledClock clock) {
@@ -103,6 +132,11 @@ final class ProgramProfile {
 
     synchronized double startSeconds() {
         return startSeconds;
+    }
+
+    /** Returns what a start has cost. The rest of its time went to the clusters beside it. */
+    synchronized double costOfStart(double seconds) {
+        return Math.min(seconds, 1.5 * quickestStartSeconds);
     }
 
     synchronized double bootSeconds() {
@@ -128,6 +162,18 @@ final class ProgramProfile {
                                 calibration.electionMillis() / 1e3 / bootSeconds,
                                 1,
                                 Math.min(cruising, calibration.speedMax()));
+    }
+
+    /**
+     * Returns the highest speed for an episode that needs exact timing. If starts are costly, a
+     * small gain is not worth the new cluster that must confirm each finding. A cluster that starts
+     * takes most of the processor.
+     */
+    synchronized int exactSpeedMax() {
+        int speed = Objects.requireNonNull(calibration).exactSpeedMax();
+        return speed <= SMALL_GAIN && startSeconds >= RunPool.CHEAP_START_SECONDS
+                ? 1
+                : Math.ceilDiv(speed, startingCount > 0 ? 3 : 1);
     }
 
     /** If the first cluster has failed, the second one shows whether the clocks were the cause. */

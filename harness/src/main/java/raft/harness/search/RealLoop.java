@@ -4,8 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Outcome;
 import raft.harness.plan.SimOptions;
+import raft.harness.plan.episodes.OutlineAgenda;
+import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.plan.episodes.StormGenerator;
-import raft.harness.plan.episodes.StormPlanner;
 import raft.harness.run.RunFolder;
 import raft.harness.subject.Subject;
 
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -36,22 +38,24 @@ final class RealLoop implements SearchLoop {
     /** The size for a command that does not tell its nodes their number. */
     private static final int FIXED_SIZE = 5;
 
-    private final int size;
     private final int widthMax;
     private final CampaignFolder folder;
     private final SearchOptions options;
     private final RunPool pool;
     private final SearchListener listener;
     private final StormGenerator generator;
+    private final ClusterRota rota;
+    private final OutlineAgenda agenda;
+    private final boolean keepsPosition;
     private final Parallelism parallelism;
     private final Triage triage;
-    private final SearchStatistics statistics = new SearchStatistics();
+    private final SearchStatistics statistics;
     private final List<RunPool.Job> clusters = new ArrayList<>();
     private final List<RunResult> failures = new ArrayList<>();
     private final List<Finding> returned = new ArrayList<>();
     private @Nullable RunResult sample;
     private Deadline budget = Deadline.after(Duration.ZERO);
-    private int startedCount;
+    private RunPool.@Nullable Job tiny;
     private int failuresInARow;
     private double lookedSeconds;
 
@@ -74,7 +78,7 @@ final class RealLoop implements SearchLoop {
             SearchOptions options,
             CampaignFolder folder,
             SearchListener listener) {
-        this.size = size;
+
         this.options = options;
         this.folder = folder;
         this.listener = listener;
@@ -83,6 +87,17 @@ final class RealLoop implements SearchLoop {
         this.generator =
                 new StormGenerator(
                         options.seed(0), LongStream.range(0, count).map(options::seed).iterator());
+        this.rota = new ClusterRota(size);
+        OutlinePosition saved = OutlinePosition.read(options.root);
+        this.keepsPosition = saved != null;
+        this.agenda =
+                new OutlineAgenda(
+                        options.seed(0),
+                        saved != null
+                                ? saved
+                                : new OutlinePosition(
+                                        options.shard.number(), options.shard.of(), Map.of()));
+        this.statistics = new SearchStatistics(agenda);
         this.widthMax =
                 options.jobs > 0 ? options.jobs : 2 * Runtime.getRuntime().availableProcessors();
         this.parallelism = new Parallelism(widthMax);
@@ -121,7 +136,7 @@ final class RealLoop implements SearchLoop {
             adjustClusters();
             listener.progress(progress());
             pool.poll();
-            triage.advanceConfirmations();
+            triage.advanceConfirmations(budget);
             reportFindings();
             clusters.removeIf(job -> !pool.isRunning(job));
             pool.keepOnly(Stream.concat(clusters().runs().stream(), triage.undecided()).toList());
@@ -143,6 +158,9 @@ final class RealLoop implements SearchLoop {
     }
 
     private void save(ClusterResults result) throws IOException {
+        if (keepsPosition) {
+            agenda.position().write(options.root);
+        }
         for (Finding finding : result.findings()) {
             SimOptions cluster = finding.run().scenario().options();
             // A saved failure that came back may have the seed of a new one.
@@ -207,7 +225,8 @@ final class RealLoop implements SearchLoop {
     }
 
     private boolean mayStart() {
-        int starts = clusters.isEmpty() ? 1 : StormFeed.STARTS_PER_LIFE;
+        int starts =
+                clusters.stream().allMatch(job -> job.equals(tiny)) ? 1 : StormFeed.STARTS_PER_LIFE;
         return generator.hasNext() && budget.secondsLeft() > starts * pool.startSeconds();
     }
 
@@ -215,9 +234,19 @@ final class RealLoop implements SearchLoop {
 
     private void adjustClusters() {
         List<RunHandle> active =
-                clusters.stream().map(job -> job.handle).filter(one -> !one.isFinishing()).toList();
+                clusters.stream()
+                        .filter(job -> !job.equals(tiny))
+                        .map(job -> job.handle)
+                        .filter(one -> !one.isFinishing())
+                        .toList();
         double now = statistics.seconds();
         double load = listener.load();
+        // Beside a costly cluster, a tiny one takes the place of a second.
+        int taken =
+                active.size()
+                        + (clusters.contains(tiny) && !active.isEmpty() && !pool.startsCheaply()
+                                ? 1
+                                : 0);
         if (active.size() == parallelism.width() && !pool.isAnyStarting()) {
             parallelism.saw(
                     now - lookedSeconds,
@@ -229,26 +258,45 @@ final class RealLoop implements SearchLoop {
         // The first start may end with its own error, which says more than "out of time".
         // Nodes that start slowly also need long for their final reads.
         if (budget.secondsLeft() <= pool.startSeconds() / 3 && pool.startSeconds() > 0) {
-            active.forEach(RunHandle::finish);
+            clusters.forEach(job -> job.handle.finish());
         } else if (active.size() > parallelism.width()) {
             active.getFirst().finish();
-        } else if (active.size() < parallelism.width() && mayStart() && !isStartBlocked(active)) {
-            int number = pool.startSeconds() == 0 ? 0 : ++startedCount;
-            StormFeed feed =
-                    new StormFeed(
-                            number,
-                            size == 0 ? StormPlanner.size(number) : size,
-                            options,
-                            generator,
-                            triage.waived(),
-                            budget);
-            clusters.add(
-                    pool.start(
-                            feed.scenario(),
-                            feed,
-                            feed.conditions(triage.endsRunsAtWrongAnswers()),
-                            run -> ended(feed, run)));
+        } else if (mayStart() && !isStartBlocked(active)) {
+            boolean hasRoom = taken < parallelism.width();
+            boolean fitsTiny =
+                    widthMax > 1
+                            && generator.stormCount() > 0
+                            && !active.isEmpty()
+                            && !clusters.contains(tiny)
+                            && (hasRoom
+                                    || pool.startsCheaply()
+                                    || (taken == 1 && !triage.isConfirming()));
+            ClusterRota.Shape shape = fitsTiny ? rota.nextTiny(now) : null;
+            if (shape != null) {
+                tiny = start(shape);
+            } else if (hasRoom) {
+                var _ = start(pool.startSeconds() == 0 ? rota.first() : rota.next());
+            }
         }
+    }
+
+    private RunPool.Job start(ClusterRota.Shape shape) {
+        StormFeed feed =
+                new StormFeed(
+                        shape,
+                        options,
+                        new StormFeed.Sources(generator, agenda, rota),
+                        triage.waived(),
+                        budget);
+        RunPool.Job job =
+                pool.start(
+                        feed.scenario(),
+                        feed,
+                        feed.conditions(triage.endsRunsAtWrongAnswers()),
+                        run -> ended(feed, run));
+        job.mayFail = shape.isExtra();
+        clusters.add(job);
+        return job;
     }
 
     private boolean isStartBlocked(List<RunHandle> active) {
@@ -259,6 +307,20 @@ final class RealLoop implements SearchLoop {
     }
 
     private void ended(StormFeed feed, RunResult run) throws IOException {
+        if (feed.shape.isExtra()) {
+            rota.tinyEnded(statistics.seconds());
+            if (!run.wasAborted() && !run.hasWritten()) {
+                listener.tell(
+                        "a cluster of size "
+                                + feed.shape.size()
+                                + " took no write, so the search leaves that size out");
+                return;
+            }
+            rota.worked(feed.shape);
+            if (!run.hasWritten()) {
+                return;
+            }
+        }
         statistics.add(feed, run);
         if (feed.hasNoFault) {
             listener.tell(
@@ -277,7 +339,8 @@ final class RealLoop implements SearchLoop {
                 failures.removeLast();
             }
             failures.add(run);
-        } else if (sample == null || (run.isComplete() && !sample.isComplete())) {
+        } else if (!feed.shape.isExtra()
+                && (sample == null || (run.isComplete() && !sample.isComplete()))) {
             sample = run;
         }
     }
@@ -289,14 +352,18 @@ final class RealLoop implements SearchLoop {
             listener.tell(
                     "found %s after %d s: %s"
                             .formatted(
-                                    sure.kind().words(),
+                                    sure.title(),
                                     Math.round(statistics.seconds()),
                                     sure.words().lines().findFirst().orElse("")));
-            pool.abortAll();
-            triage.report(
-                    sure,
-                    pool.startsCheaply() ? Math.min(widthMax, parallelism.width() + 2) : 1,
-                    !sure.isOfStart() && generator.stormCount() > 0);
+            double seconds = statistics.seconds();
+            Finding reported =
+                    triage.report(
+                            sure,
+                            pool.startsCheaply() ? Math.min(widthMax, parallelism.width() + 2) : 1,
+                            !sure.isOfStart() && generator.stormCount() > 0);
+            if (reported != null) {
+                folder.found(reported, seconds);
+            }
             budget = budget.plus(Duration.ofNanos(System.nanoTime() - sinceNanos));
             lookedSeconds = statistics.seconds();
         }

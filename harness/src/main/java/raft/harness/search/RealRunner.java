@@ -103,6 +103,7 @@ public final class RealRunner implements Runner {
                         conditions.waived(),
                         results,
                         warm.clock.topSpeed(),
+                        warm.trueFromFault(),
                         handle.isAborted(),
                         warm.cost());
             }

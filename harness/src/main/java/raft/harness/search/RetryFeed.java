@@ -9,6 +9,7 @@ import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
 import raft.harness.plan.episodes.StormPlanner;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
@@ -61,7 +62,7 @@ final class RetryFeed implements Runner.EpisodeSource {
     }
 
     /** Sets {@link #retry}, and returns what the run has shown, or null. */
-    @Nullable Finding ended(RunResult run) {
+    @Nullable Finding ended(RunResult run) throws IOException {
         Finding seen = Finding.of(run);
         if (seen != null && (!run.wasAborted() || seen.kind().countsAtAnySpeed)) {
             SavedFailure.Retry same =

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.Offer;
 import raft.harness.files.FileTools;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.plan.Scenario;
@@ -31,11 +32,15 @@ final class RunPool implements AutoCloseable {
     private static final Duration STOP_TIME = Duration.ofSeconds(4);
 
     /** A cluster that starts faster leaves enough of the processor to start others at once. */
-    private static final double CHEAP_START_SECONDS = 3;
+    static final double CHEAP_START_SECONDS = 3;
 
     /** A run, from its start until the search has taken its result. */
     static final class Job {
         final RunHandle handle = new RunHandle();
+
+        /** Whether the search goes on if its nodes or its client refuse to start. */
+        boolean mayFail;
+
         private volatile @Nullable RunResult result;
         private volatile @Nullable Throwable failure;
         private final Receiver receiver;
@@ -132,7 +137,9 @@ final class RunPool implements AutoCloseable {
         }
         running.remove(job);
         Throwable failure = job.failure;
-        if (failure != null) {
+        boolean isRefusal =
+                failure instanceof IOException || failure instanceof Offer.RefusedException;
+        if (failure != null && !(job.mayFail && isRefusal)) {
             Throwables.throwIfUnchecked(failure);
             Throwables.throwIfInstanceOf(failure, IOException.class);
             throw new IOException("a run failed: " + failure, failure);

@@ -17,12 +17,14 @@ import java.util.Set;
  *
  * @param scenario all that it has played
  * @param topSpeed the highest speed of its clocks
+ * @param trueFromFault the first fault from which they had their true speed until the end
  */
 public record RunResult(
         Scenario scenario,
         Set<Promise> waived,
         Results results,
         int topSpeed,
+        long trueFromFault,
         boolean wasAborted,
         Cost cost) {
     /**
@@ -49,6 +51,15 @@ public record RunResult(
     List<HistoryEvent> events() throws IOException {
         Path file = folder().resolve("history.jsonl");
         return results.operations() == 0 ? List.of() : HistoryReader.read(file).events();
+    }
+
+    boolean hasWritten() throws IOException {
+        return events().stream()
+                .anyMatch(
+                        event ->
+                                event.process() != HistoryEvent.NEMESIS
+                                        && event.type() == HistoryEvent.Type.OK
+                                        && !event.f().equals("read"));
     }
 
     Outcome outcome() {

@@ -83,7 +83,7 @@ public final class SearchOptions {
     /** Returns those of some kinds that the user allows. */
     Set<FaultKind> allowed(Set<FaultKind> possible) {
         Set<FaultKind> kinds = Sets.newEnumSet(possible, FaultKind.class);
-        kinds.removeIf(kind -> kind.restarts() && waived.contains(Promise.DURABILITY));
+        kinds.removeIf(kind -> Promise.ruleOut(waived, kind));
         kinds.removeIf(kind -> kind.needsSeveralNodes() && nodes == 1);
         if (faults != null) {
             kinds.removeIf(Predicate.not(FaultChoice.parse(faults)::allows));

@@ -4,6 +4,7 @@ import raft.harness.coverage.Coverage;
 import raft.harness.faults.GoalCounts;
 import raft.harness.faults.Promise;
 import raft.harness.judge.CoverageTotals;
+import raft.harness.plan.episodes.OutlineAgenda;
 import raft.harness.report.Results;
 
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.TreeSet;
 /** Sums up the clusters of a search. Replays of findings do not count. */
 public final class SearchStatistics {
     final Coverage coverage = new Coverage();
+    private final OutlineAgenda outlines;
     private final long startNanos = System.nanoTime();
     private final Set<Integer> sizes = new TreeSet<>();
     private CoverageTotals messages = CoverageTotals.NONE;
@@ -27,12 +29,20 @@ public final class SearchStatistics {
     private double nodeSeconds;
     private double firstStormSeconds = Double.MAX_VALUE;
 
+    SearchStatistics(OutlineAgenda outlines) {
+        this.outlines = outlines;
+    }
+
+    public OutlineAgenda outlines() {
+        return outlines;
+    }
+
     void add(StormFeed feed, RunResult run) {
         Results results = run.results();
         cost = cost.plus(run.cost());
         messages =
                 messages.plus(
-                        results.faults().isEmpty()
+                        results.faults().isEmpty() || feed.shape.isExtra()
                                 ? CoverageTotals.ofAuxiliary(results.messages())
                                 : CoverageTotals.of(results.messages()));
         if (feed.episodeCount() == 0) {
@@ -46,7 +56,7 @@ public final class SearchStatistics {
         sizes.add(run.scenario().options().nodeCount());
         coverage.goals().addAll(GoalCounts.of(results.situations()));
         sawLeader |= !results.leaders().isEmpty();
-        if (run.isChecked()) {
+        if (run.isChecked() && !feed.shape.isExtra()) {
             leaderCount += Math.max(0, results.leaders().size() - 1);
             hasCompleteStorm |=
                     run.isComplete()
@@ -98,6 +108,8 @@ public final class SearchStatistics {
         figures.put("clusters", clusterCount);
         figures.put("sizes", sizes);
         figures.put("episodes", episodeCount);
+        figures.put("outlines", outlines.playedCount());
+
         figures.put("secondsToFirstStorm", stormCount == 0 ? -1 : firstStormSeconds);
         figures.put("clusterSeconds", cost.seconds());
         figures.put("startSeconds", cost.startSeconds());

@@ -8,11 +8,12 @@ import java.util.Objects;
  * Decides how fast the clocks of one running cluster are.
  *
  * <p>Work does not get faster with the clocks, so writes seem slower to the nodes. The cruising
- * speed is the one at which this lag is a small part of an election. Two things hold the clocks
+ * speed is the one at which this lag is a small part of an election. Three things hold the clocks
  * below it:
  *
  * <ul>
  *   <li>A node that starts gets the start speed. The clocks return in half the time of that start.
+ *   <li>An episode that needs exact timing has a lower limit.
  *   <li>In an outage that no fault explains, the speed halves again and again. If that does not
  *       help, overload is not the cause, and the clocks return so that the stall costs little.
  * </ul>
@@ -41,6 +42,7 @@ final class SpeedController {
     private final int startSpeed;
     private final double patienceSeconds;
     private double cruising;
+    private int limit = Integer.MAX_VALUE;
     private double correctedAt;
     private double warmingSince;
     private double warmingSeconds;
@@ -80,6 +82,10 @@ final class SpeedController {
         cruising = Math.clamp(speed, 1, calibration.speedMax());
     }
 
+    void setLimit(int speed) {
+        limit = speed;
+    }
+
     /** Takes the end of a start, after which the nodes are still cold. */
     void started(double now, double tookSeconds) {
         warmingSince = now;
@@ -96,12 +102,20 @@ final class SpeedController {
             double lag =
                     Math.max(1, writes.quickMillis() - calibration.writeMillis())
                             / calibration.electionMillis();
-            cruiseAt(cruising * Math.clamp(Math.sqrt(LAG_WANTED / lag), FACTOR_MIN, FACTOR_MAX));
+            double factor = Math.clamp(Math.sqrt(LAG_WANTED / lag), FACTOR_MIN, FACTOR_MAX);
+            // Quick writes below the cruising speed say nothing about it.
+            if (factor < 1 || limited() == cruising) {
+                cruiseAt(limited() * factor);
+            }
             forgetWrites(now);
         }
-        double cold = Math.min(startSpeed, cruising);
-        double speed = cold * Math.pow(cruising / cold, warmth) / Math.pow(2, halvings);
+        double cold = Math.min(startSpeed, limited());
+        double speed = cold * Math.pow(limited() / cold, warmth) / Math.pow(2, halvings);
         return (int) Math.max(1, Math.round(speed));
+    }
+
+    private double limited() {
+        return Math.min(cruising, limit);
     }
 
     private void forgetWrites(double now) {

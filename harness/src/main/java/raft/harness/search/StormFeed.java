@@ -11,6 +11,7 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.SimOptions;
 import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.plan.episodes.Episodes;
+import raft.harness.plan.episodes.OutlineAgenda;
 import raft.harness.plan.episodes.StormGenerator;
 
 import java.time.Duration;
@@ -19,8 +20,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Hands storms to one cluster, episode by episode, and decides when the cluster retires. Most
- * retire as soon as their start has paid off, because some bugs need an empty log. Others grow old.
+ * Hands storms to one cluster, with outlines between their episodes, and decides when the cluster
+ * retires. Most retire as soon as their start has paid off, because some bugs need an empty log.
+ * Others grow old.
  */
 final class StormFeed implements Runner.EpisodeSource {
     /** A cluster lives at least this many times as long as its start took. */
@@ -35,18 +37,35 @@ final class StormFeed implements Runner.EpisodeSource {
     private static final Duration STORM_TIME_MAX = Duration.ofSeconds(20);
     private static final int EPISODE_ELECTIONS_MAX = 100;
 
+    private static final int OUTLINES_PER_STORM = 18;
+    private static final int OUTLINES_PER_TINY_CLUSTER = 5;
+
+    /** Outlines bring their own requests, which must find free clients. */
+    private static final int REQUESTS_IN_OUTLINE = 4;
+
+    /** What the clusters of a search share. */
+    record Sources(StormGenerator storms, OutlineAgenda outlines, ClusterRota rota) {}
+
+    final ClusterRota.Shape shape;
+
     private final SearchOptions options;
+    private final OutlineAgenda agenda;
+    private final ClusterRota rota;
     private final StormGenerator generator;
     private final Set<Promise> waived;
     private final Deadline budget;
     private final Set<FaultKind> faults;
     private final boolean cutsPower;
-    private final boolean changesMembers;
+
     private final boolean growsOld;
     private final Scenario empty;
     private StormGenerator.@Nullable EpisodeQueue storm;
     private Deadline stormEnd = Deadline.after(Duration.ZERO);
     private double stormEndNodeSeconds;
+    private OutlineAgenda.@Nullable Turn outline;
+    private int outlinesLeft;
+    private double outlineCredit;
+    private long snapshotCount;
 
     // The search reads these after the run.
     boolean hasNoFault;
@@ -55,34 +74,33 @@ final class StormFeed implements Runner.EpisodeSource {
     private int episodeCount;
     private int recoveredCount;
 
-    /**
-     * @param number counts the clusters from 0. Their kinds take turns
-     */
     StormFeed(
-            int number,
-            int size,
+            ClusterRota.Shape shape,
             SearchOptions options,
-            StormGenerator generator,
+            Sources sources,
             Set<Promise> waived,
             Deadline budget) {
+        this.shape = shape;
         this.options = options;
-        this.generator = generator;
+        this.generator = sources.storms;
+        this.agenda = sources.outlines;
+        this.rota = sources.rota;
         this.waived = Set.copyOf(waived);
         this.budget = budget;
         this.faults = options.allowed(Episodes.faultsInRealTime());
-        faults.removeIf(kind -> kind.restarts() && waived.contains(Promise.DURABILITY));
-        // Power losses make the start slow, and a change of members turns the rules about
-        // majorities off.
-        this.cutsPower = rations(FaultKind.Family.DISK, number % 5 == 1);
-        this.changesMembers = rations(FaultKind.Family.MEMBERSHIP, number % 5 == 2);
-        this.growsOld = number % 8 == 3;
-        this.empty = emptyCluster(options.seed(number), size, options);
-    }
-
-    /** Returns whether this cluster has a family. If the user has named it, every cluster does. */
-    private boolean rations(FaultKind.Family family, boolean isItsTurn) {
-        faults.removeIf(kind -> kind.family() == family && !isItsTurn && options.faults == null);
-        return faults.stream().anyMatch(kind -> kind.family() == family);
+        faults.removeIf(kind -> Promise.ruleOut(waived, kind));
+        // If the user has named the faults, every cluster has them.
+        if (options.faults == null) {
+            faults.removeIf(kind -> kind.cutsPower() && !shape.cutsPower());
+            faults.removeIf(
+                    kind ->
+                            kind.family() == FaultKind.Family.MEMBERSHIP
+                                    && !shape.changesMembers());
+        }
+        this.cutsPower = faults.stream().anyMatch(FaultKind::cutsPower);
+        this.outlineCredit = 0.5;
+        this.growsOld = shape.number() % 8 == 3;
+        this.empty = emptyCluster(options.seed(shape.number()), shape.size(), options);
     }
 
     static Scenario emptyCluster(long seed, int size, SearchOptions options) {
@@ -115,27 +133,63 @@ final class StormFeed implements Runner.EpisodeSource {
         } else {
             generator.reached(storm, progress.goals(), progress.constellations());
         }
+        long snapshots = progress.goals().count(CoverageGoal.SNAPSHOT);
+        if (outline != null) {
+            agenda.ended(outline, snapshots > snapshotCount);
+        }
+        snapshotCount = snapshots;
+        if (options.faults == null) {
+            rota.learnFrom(progress.capabilities());
+        }
         ClusterCapabilities cluster = progress.capabilities().within(faults);
+        if (shape.isExtra()) {
+            return episodeCount < OUTLINES_PER_TINY_CLUSTER ? nextOutline(progress, cluster) : null;
+        }
         hasNoFault = cluster.faults().isEmpty();
-        boolean goesOn = !stormEnd.hasPassed() && progress.nodeSeconds() <= stormEndNodeSeconds;
+        boolean goesOn =
+                !stormEnd.hasPassed()
+                        && progress.nodeSeconds() <= stormEndNodeSeconds
+                        && outlinesLeft > 0;
         while (goesOn || beginStorm(progress, cluster)) {
-            StormGenerator.EpisodeQueue present = Objects.requireNonNull(storm);
-            boolean restarts =
-                    (present.restarts() || cutsPower || changesMembers)
-                            && progress.affordsRestart();
-            FaultPlan plan =
-                    present.next(restarts ? cluster : cluster.without(FaultKind::restarts));
-            if (plan != null) {
-                episodeCount++;
-                return episode(
-                        empty,
-                        plan,
-                        progress.calibration()
-                                .load(present.requestsPerElection(), present.isPatient()));
+            outlineCredit +=
+                    shape.changesMembers() ? 1 : rota.outlineShare(agenda.hasSeenSnapshot());
+            Scenario next = outlineCredit >= 1 ? nextOutline(progress, cluster) : null;
+            outlineCredit %= 1;
+            next = next == null ? nextEpisode(progress, cluster) : next;
+            // The chosen faults may allow no episode.
+            next = next == null && options.faults != null ? nextOutline(progress, cluster) : next;
+            if (next != null) {
+                return next;
             }
             goesOn = false;
         }
         return null;
+    }
+
+    private @Nullable Scenario nextOutline(ClusterProgress progress, ClusterCapabilities cluster) {
+        OutlineAgenda.Turn turn = agenda.next(cluster, options.faults == null);
+        outline = turn;
+        if (turn == null) {
+            return null;
+        }
+        outlinesLeft--;
+        episodeCount++;
+        return episode(empty, turn.plan(), progress.calibration().load(REQUESTS_IN_OUTLINE, false));
+    }
+
+    private @Nullable Scenario nextEpisode(ClusterProgress progress, ClusterCapabilities cluster) {
+        outline = null;
+        StormGenerator.EpisodeQueue present = Objects.requireNonNull(storm);
+        boolean restarts = (present.restarts() || cutsPower) && progress.affordsRestart();
+        FaultPlan plan = present.next(restarts ? cluster : cluster.without(FaultKind::restarts));
+        if (plan == null) {
+            return null;
+        }
+        episodeCount++;
+        return episode(
+                empty,
+                plan,
+                progress.calibration().load(present.requestsPerElection(), present.isPatient()));
     }
 
     /** Returns a cluster's next scenario, with enough time for its faults. */
@@ -154,11 +208,12 @@ final class StormFeed implements Runner.EpisodeSource {
         if (cutsPower && storm == null) {
             next.beginWith(CoverageGoal.MAJORITY_RESTART);
         }
-        if (changesMembers && storm == null) {
+        if (cluster.changesMembers() && storm == null) {
             next.beginWith(CoverageGoal.MEMBER_REMOVED);
         }
         storm = next;
         stormCount++;
+        outlinesLeft = OUTLINES_PER_STORM;
         Duration time = options.time;
         stormEnd = time == null ? Deadline.after(STORM_TIME_MAX) : budget;
         stormEndNodeSeconds =
@@ -168,7 +223,12 @@ final class StormFeed implements Runner.EpisodeSource {
 
     private boolean retires(ClusterProgress progress) {
         double age = progress.startSeconds() + (System.nanoTime() - beganNanos) / 1e9;
-        int starts = growsOld && !progress.isWorn() ? STARTS_PER_LONG_LIFE : STARTS_PER_LIFE;
+        // An old cluster must leave most of the budget to the others.
+        boolean staysLong =
+                growsOld
+                        && !progress.isWorn()
+                        && age < Math.max(STORM_TIME_MAX.toSeconds(), budget.secondsLeft() / 10);
+        int starts = staysLong ? STARTS_PER_LONG_LIFE : STARTS_PER_LIFE;
         boolean hasTimeForAnother =
                 budget.secondsLeft() >= STARTS_PER_LIFE * progress.startSeconds();
         return episodeCount == 0 || (age >= starts * progress.startSeconds() && hasTimeForAnother);

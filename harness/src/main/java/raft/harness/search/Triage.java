@@ -1,5 +1,7 @@
 package raft.harness.search;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Promise;
@@ -35,12 +37,18 @@ final class Triage {
     private final RunPool pool;
     private final SearchListener observer;
     private final Deque<Finding> certain = new ArrayDeque<>();
+    private final Deque<Finding> suspicions = new ArrayDeque<>();
     private final List<Confirmation> confirmations = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
+
+    /** The findings before shrinking, which may have had more preconditions. */
+    private final List<Finding> seenAs = new ArrayList<>();
+
     private final Map<Finding.Kind, ClusterResults.Unconfirmed> unconfirmed =
             new EnumMap<>(Finding.Kind.class);
     private final Set<Promise> waived = EnumSet.noneOf(Promise.class);
     private final IdentityHashMap<Finding, Scenario> unshrunk = new IdentityHashMap<>();
+    private final Set<Finding.Kind> triedKinds = EnumSet.noneOf(Finding.Kind.class);
     private boolean endsSearch;
 
     Triage(SearchOptions options, RunPool pool, SearchListener observer) {
@@ -63,32 +71,48 @@ final class Triage {
             certain.add(seen);
             return;
         }
-        boolean isRepeated = unconfirmed.containsKey(seen.kind());
         unconfirmed.putIfAbsent(seen.kind(), new ClusterResults.Unconfirmed(seen, false));
-        if (confirmations.size() < (pool.startsCheaply() ? 2 : 1)
-                && (seen.kind() == Finding.Kind.STALL
-                        || confirmations.stream().noneMatch(one -> seen.isSame(one.suspicion)))
-                && !budget.hasPassed()
-                && !seen.run().wasAborted()) {
-            double seconds =
-                    isRepeated
-                            ? Math.min(
-                                    budget.secondsLeft(), Math.ceil(seen.run().results().seconds()))
-                            : 0;
-            Confirmation one = new Confirmation(seen, pool, Duration.ofSeconds((long) seconds));
-            confirmations.add(one);
-            double limit =
-                    Math.min(one.deadline.secondsLeft(), budget.plus(RealLoop.GRACE).secondsLeft());
-            observer.tell(
-                    "saw %s; trying it at true speed for up to %d s"
-                            .formatted(seen.kind().words(), Math.round(limit)));
+        if (!seen.run().wasAborted()) {
+            // The newest run of a bug replaces the one that still waits.
+            suspicions.removeIf(one -> one.explains(seen) && seen.explains(one));
+            suspicions.add(seen);
+            confirmNext(budget);
         }
+    }
+
+    private void confirmNext(Deadline budget) throws IOException {
+        suspicions.removeIf(one -> !isNews(one) || budget.hasPassed());
+        Finding seen = suspicions.stream().filter(this::mayBeConfirmedNow).findFirst().orElse(null);
+        if (seen == null || !certain.isEmpty()) {
+            return;
+        }
+        suspicions.remove(seen);
+        boolean isRepeated = !triedKinds.add(seen.kind());
+        double seconds =
+                isRepeated
+                        ? Math.min(budget.secondsLeft(), Math.ceil(seen.run().results().seconds()))
+                        : 0;
+        Confirmation one =
+                new Confirmation(seen, pool, Duration.ofSeconds((long) seconds), certain::add);
+        confirmations.add(one);
+        double limit =
+                Math.min(one.deadline.secondsLeft(), budget.plus(RealLoop.GRACE).secondsLeft());
+        observer.tell(
+                "saw %s; trying it at true speed for up to %d s"
+                        .formatted(seen.title(), Math.round(limit)));
+    }
+
+    private boolean mayBeConfirmedNow(Finding seen) {
+        return confirmations.size() < (pool.startsCheaply() ? 2 : 1)
+                && (seen.kind() == Finding.Kind.STALL
+                        || confirmations.stream().noneMatch(one -> one.suspicion.explains(seen)));
     }
 
     private boolean isNews(Finding seen) {
         Promise needed = neededPromise(seen);
         return !endsSearch
-                && findings.stream().noneMatch(seen::isSame)
+                && Stream.concat(findings.stream(), seenAs.stream())
+                        .noneMatch(one -> one.explains(seen))
                 && (needed == null || !waived.contains(needed));
     }
 
@@ -97,7 +121,11 @@ final class Triage {
      */
     private static @Nullable Promise excuse(Finding finding) {
         Promise needed = neededPromise(finding);
-        return needed != Promise.DURABILITY || finding.showsForgetting() ? needed : null;
+        return needed != Promise.DURABILITY
+                        || finding.showsFailedRestart()
+                        || finding.showsForgetting()
+                ? needed
+                : null;
     }
 
     /** Returns the promise without which the search would not have had this run, or null. */
@@ -113,7 +141,8 @@ final class Triage {
         };
     }
 
-    void advanceConfirmations() {
+    void advanceConfirmations(Deadline budget) throws IOException {
+        confirmNext(budget);
         for (Confirmation one : List.copyOf(confirmations)) {
             if (one.advance()) {
                 confirmations.remove(one);
@@ -134,17 +163,19 @@ final class Triage {
     }
 
     /**
-     * No other run may be under way.
+     * Aborts all other runs if it shrinks the finding or waives a promise.
      *
      * @param hasBegun whether the search has had a storm. Before that, a finding does not end it
+     * @return the finding with its smallest plan; null if that shows it to be an earlier one
      */
-    void report(Finding sure, int width, boolean hasBegun)
+    @Nullable Finding report(Finding sure, int width, boolean hasBegun)
             throws IOException, InterruptedException {
         Finding best = sure;
         long usual = options.shrinking == null ? SHRINK_SECONDS : options.shrinking.toSeconds();
         if (usual > 0
                 && !sure.run().scenario().plan().faults().isEmpty()
                 && !observer.isStopped()) {
+            pool.abortAll();
             long seconds =
                     Math.clamp(
                             Math.round(STARTS_PER_SHRINKING * pool.startSeconds()),
@@ -156,16 +187,38 @@ final class Triage {
                     new ClusterOracle(sure, pool, width, Duration.ofSeconds(seconds), observer)
                             .smallest();
         }
+        Finding smallest = best;
+        seenAs.add(sure);
+        if (findings.stream().anyMatch(one -> one.explains(smallest))) {
+            observer.tell("its smallest plan shows an earlier finding");
+            return null;
+        }
         findings.add(best);
         unshrunk.put(best, sure.scenario());
         observer.found(best);
         Promise excuse = excuse(best);
         boolean isDeep = excuse == null && best.kind() != Finding.Kind.WRONG_DELIVERY;
         endsSearch = options.failsFast || (!options.hasLimit() && isDeep && hasBegun);
-        if (excuse != null && !endsSearch && !observer.isStopped()) {
-            waived.add(excuse);
+        Promise waiver = excuse == null ? null : waiver(best, excuse);
+        if (waiver != null && !endsSearch && !observer.isStopped() && waived.add(waiver)) {
+            pool.abortAll();
             observer.tell("the search goes on as with --waive " + Promise.labels(waived));
         }
+        return best;
+    }
+
+    /**
+     * A bug that needs rare circumstances is in nobody's way, and a waiver would hide the next one.
+     */
+    private @Nullable Promise waiver(Finding finding, Promise excuse) {
+        Set<Precondition> rare = Sets.newEnumSet(finding.preconditions(), Precondition.class);
+        if (options.nodes > 0) {
+            rare.removeAll(Precondition.of(options.nodes, List.of()));
+        }
+        if (excuse == Promise.FRESH_READS && rare.equals(Set.of(Precondition.WRONG_CLOCK))) {
+            return Promise.WRONG_CLOCKS;
+        }
+        return rare.isEmpty() ? excuse : null;
     }
 
     /** Returns the scenario in which the search first saw a finding. That run is not kept. */
@@ -178,12 +231,14 @@ final class Triage {
     }
 
     boolean isConfirming() {
-        return !confirmations.isEmpty();
+        return !confirmations.isEmpty() || !suspicions.isEmpty();
     }
 
     /** A lease that fast clocks break would otherwise end every cluster. */
     boolean endsRunsAtWrongAnswers() {
-        return !unconfirmed.containsKey(Finding.Kind.STALE_READ)
+        ClusterResults.Unconfirmed read = unconfirmed.get(Finding.Kind.STALE_READ);
+        return read == null
+                || !read.suspicion().preconditions().isEmpty()
                 || waived.contains(Promise.FRESH_READS);
     }
 
@@ -207,7 +262,7 @@ final class Triage {
     /** Returns the runs that may still become part of the result. */
     Stream<RunResult> undecided() {
         return Stream.concat(
-                        certain.stream(),
+                        Stream.concat(certain.stream(), suspicions.stream()),
                         confirmations.stream()
                                 .flatMap(one -> Stream.of(one.suspicion, one.confirmed())))
                 .filter(Objects::nonNull)

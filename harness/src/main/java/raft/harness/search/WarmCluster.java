@@ -6,6 +6,7 @@ import raft.checker.history.HistoryEvent;
 import raft.harness.cluster.Cluster;
 import raft.harness.cluster.MessageProgress;
 import raft.harness.cluster.ScaledClock;
+import raft.harness.faults.ClientPattern;
 import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Needs;
 import raft.harness.judge.ReachedGoals;
@@ -46,6 +47,8 @@ final class WarmCluster implements Steering, AutoCloseable {
     private double bootSeconds;
     private double readySeconds;
     private boolean hasWrongAnswer;
+    private boolean needsExactTiming;
+    private long trueFromFault = Long.MAX_VALUE;
 
     WarmCluster(
             ProgramProfile profile,
@@ -55,6 +58,7 @@ final class WarmCluster implements Steering, AutoCloseable {
             RunHandle handle) {
         this.profile = profile;
         this.first = first;
+        this.needsExactTiming = directsClients(first);
         this.episodes = episodes;
         this.conditions = conditions;
         this.handle = handle;
@@ -71,6 +75,7 @@ final class WarmCluster implements Steering, AutoCloseable {
     /** From here until {@link #begin}, the handle ends the run by an interrupt. */
     Cluster start(Subject subject, Setup usual) throws IOException {
         starting = handle.starting.enter();
+        profile.setStarting(true);
         if (handle.isFinishing()) {
             throw new IOException("the search has ended");
         }
@@ -128,7 +133,7 @@ final class WarmCluster implements Steering, AutoCloseable {
         cluster = started;
         costs = new ClusterCosts(age());
         Calibration known = profile.calibration();
-        if (!conditions.atTrueSpeed()) {
+        if (!conditions.atTrueSpeed() && isTypical()) {
             // Only the first cluster tests the client.
             profile.started(clock, known == null ? readySeconds : age(), bootSeconds);
         }
@@ -139,8 +144,14 @@ final class WarmCluster implements Steering, AutoCloseable {
         }
     }
 
+    /** The start of a tiny cluster says nothing about the others. */
+    private boolean isTypical() {
+        return profile.calibration() == null || first.options().nodeCount() >= 3;
+    }
+
     private void leaveStart() {
         if (starting != null) {
+            profile.setStarting(false);
             starting.close();
             starting = null;
         }
@@ -173,7 +184,7 @@ final class WarmCluster implements Steering, AutoCloseable {
     @Override
     public @Nullable Scenario next(RunRecord record) {
         Cluster nodes = Objects.requireNonNull(cluster);
-        profile.learnFrom(nodes);
+        profile.learnFrom(nodes, record);
         handle.setLeaderChanges(Math.max(0, record.leaderChanges().size() - 1));
         Scenario measuring = calibrator == null ? null : calibrator.next(record);
         if (measuring != null) {
@@ -184,21 +195,45 @@ final class WarmCluster implements Steering, AutoCloseable {
         checkClocks(nodes);
         MessageProgress messages = nodes.messageProgress();
         boolean hasWrongClock = profile.keepsTrueTime() == clock.isAdjustable();
-        if (isOver() || messages.breaksRule() || messages.isNearlyFull() || hasWrongClock) {
+        boolean lacksNode =
+                record.faults().stream()
+                        .anyMatch(
+                                fault ->
+                                        fault.wasLeftInForce()
+                                                && !fault.resolved
+                                                        .action()
+                                                        .nodesThatLeave()
+                                                        .isEmpty());
+        if (isOver()
+                || lacksNode
+                || messages.breaksRule()
+                || messages.isNearlyFull()
+                || hasWrongClock) {
             return null;
         }
         profile.setCruising(Objects.requireNonNull(controller).cruising());
 
-        return episodes.next(
-                new ClusterProgress(
-                        profile.capabilities(nodes),
-                        Objects.requireNonNull(profile.calibration()),
-                        ReachedGoals.of(record, nodes),
-                        messages.constellations(),
-                        nodes.nowNanos() / 1e9,
-                        costs.startSeconds(),
-                        costs.affordsRestart(),
-                        costs.isWorn()));
+        Scenario next =
+                episodes.next(
+                        new ClusterProgress(
+                                profile.capabilities(nodes),
+                                Objects.requireNonNull(profile.calibration()),
+                                ReachedGoals.of(record, nodes),
+                                messages.constellations(),
+                                nodes.nowNanos() / 1e9,
+                                profile.costOfStart(costs.startSeconds()),
+                                costs.affordsRestart(),
+                                costs.isWorn()));
+        if (next != null) {
+            needsExactTiming = directsClients(next);
+            trueFromFault = Math.min(trueFromFault, record.faults().size() + 1L);
+        }
+        return next;
+    }
+
+    private static boolean directsClients(Scenario episode) {
+        return episode.plan().faults().stream()
+                .anyMatch(fault -> fault.clients() != ClientPattern.USUAL);
     }
 
     /** Takes the history while it grows. */
@@ -217,10 +252,14 @@ final class WarmCluster implements Steering, AutoCloseable {
         }
         double now = age();
         if (clock.isAdjustable() && !profile.keepsTrueTime()) {
+            controller.setLimit(needsExactTiming ? profile.exactSpeedMax() : Integer.MAX_VALUE);
             clock.setSpeed(controller.speed(now, isRestarting, outageNanos));
         }
         costs.look(now, isRestarting, controller.cruising());
         handle.setSpeed(clock.speed());
+        if (clock.speed() > 1) {
+            trueFromFault = Long.MAX_VALUE;
+        }
     }
 
     @Override
@@ -258,6 +297,11 @@ final class WarmCluster implements Steering, AutoCloseable {
         return cluster != null;
     }
 
+    /** See {@link RunResult#trueFromFault}. */
+    long trueFromFault() {
+        return trueFromFault;
+    }
+
     RunResult.Cost cost() {
         return new RunResult.Cost(
                 age(), hasBegun() ? costs.startSeconds() : age(), costs.restartSeconds());
@@ -269,7 +313,7 @@ final class WarmCluster implements Steering, AutoCloseable {
         accelerator.close();
         if (!handle.isFinishing()) {
             endCalibration();
-            if (!hasBegun()) {
+            if (!hasBegun() && isTypical()) {
                 profile.failedToStart(clock);
             }
         }

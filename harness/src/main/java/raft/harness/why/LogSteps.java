@@ -213,6 +213,14 @@ final class LogSteps {
                                                             rival,
                                                             event -> event.node().equals(candidate))
                                                     != null);
+            // A snapshot gives the candidate entries that no append has shown.
+            boolean hadSnapshot =
+                    messages.lastReceived(candidate, vote.nanos(), sent -> sent.is(Kind.SNAPSHOT))
+                            != null;
+            Entry claimed = request.named();
+            if (hadSnapshot && (claimed == null || Entry.BY_AGE.compare(claimed, entry) >= 0)) {
+                continue;
+            }
             if (wins
                     && hasRival
                     && request.term() > entry.term()

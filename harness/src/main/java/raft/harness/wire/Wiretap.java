@@ -182,7 +182,12 @@ public final class Wiretap implements Eavesdropper {
                     .filter(nodes::containsKey)
                     .map(nodes::get)
                     .forEach(messages::damaged);
-            if (action instanceof FaultAction.Membership) {
+            // A removed node may return without its files.
+            action.nodesThatLeave().stream()
+                    .filter(nodes::containsKey)
+                    .map(nodes::get)
+                    .forEach(messages::mayForget);
+            if (action instanceof FaultAction.Membership || !action.nodesThatLeave().isEmpty()) {
                 messages.membersChange();
             }
             if (action instanceof FaultAction.FullDisk

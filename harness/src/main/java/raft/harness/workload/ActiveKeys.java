@@ -46,6 +46,11 @@ final class ActiveKeys {
         return Value.of(chosen.number);
     }
 
+    /** Returns a key that {@link #draw} never returns. */
+    Value unused() {
+        return Value.of(fresh().number);
+    }
+
     /** Replaces a key early. */
     void retire(Value key) {
         active.replaceAll(known -> Value.of(known.number).equals(key) ? fresh() : known);

@@ -1,5 +1,7 @@
 package raft.harness.workload;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.checker.history.HistoryEvent;
 import raft.checker.history.Value;
 import raft.checker.model.Models;
@@ -164,6 +166,14 @@ public final class RegisterWorkload implements Workload {
         nextStartNanos = Math.max(nextStartNanos, nowNanos - catchUpNanos) + spacing;
         long process = freeProcesses.get(random.nextInt(freeProcesses.size()));
         return new Next.Do(process, draw(isReader(process)));
+    }
+
+    @Override
+    public @Nullable Operation extraWrite(boolean isLasting) {
+        return writes()
+                ? new Operation(
+                        "write", isLasting ? keys.unused() : keys.draw(), Value.of(++writtenCount))
+                : null;
     }
 
     private boolean isReader(long process) {

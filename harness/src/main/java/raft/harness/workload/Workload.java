@@ -1,5 +1,7 @@
 package raft.harness.workload;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.checker.history.HistoryEvent;
 
 import java.util.List;
@@ -57,6 +59,15 @@ public interface Workload {
      * #functions}: in an outage, a key gets many of them in vain.
      */
     default void writeFirstValues() {}
+
+    /**
+     * Returns a write beside those of {@link #next}, or null if the workload has no plain writes.
+     *
+     * @param isLasting whether it gets a key of its own, so that no later write can hide its loss
+     */
+    default @Nullable Operation extraWrite(boolean isLasting) {
+        return null;
+    }
 
     /** Reports the completion of an operation, so that later operations can depend on it. */
     void completed(HistoryEvent completion);

@@ -187,7 +187,7 @@ final class FaultKindTest {
                         () ->
                                 FaultKind.CLOCK_DRIFT.complete(
                                         new TreeMap<>(Map.of("ratePercent", 3L))))
-                .hasMessageContaining("50 to 200");
+                .hasMessageContaining("5 to 200");
         assertThatThrownBy(() -> FaultKind.KILL_ONE.complete(new TreeMap<>(Map.of("moon", 3L))))
                 .hasMessageContaining("kill-one has no parameter 'moon'");
     }

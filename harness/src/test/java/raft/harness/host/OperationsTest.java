@@ -7,6 +7,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import raft.harness.cluster.NodeStatus;
+import raft.harness.faults.FaultAction;
+import raft.harness.faults.FaultAction.AdminRequest.Change;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.FaultOutcome.Status;
 import raft.harness.program.ClientSystem;
@@ -20,6 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -131,5 +134,32 @@ final class OperationsTest {
         assertThat(members).contains("n3");
 
         assertThat(operations.restore(1).status()).isEqualTo(Status.INSTALLED);
+    }
+
+    private Status ask(long fault, Change change, String node) {
+        return operations.ask(fault, new FaultAction.AdminRequest(change, "n1", node)).status();
+    }
+
+    @Test
+    void twoMembersCanBeAwayAtOnce() {
+        assertThat(operations.remove(1, "n2").status()).isEqualTo(Status.INSTALLED);
+        assertThat(ask(2, Change.REMOVE, "n2")).isEqualTo(Status.SKIPPED);
+        assertThat(ask(3, Change.REMOVE, "n3")).isEqualTo(Status.INSTALLED);
+
+        assertThat(operations.restore(3).status()).isEqualTo(Status.INSTALLED);
+        assertThat(members).containsExactly("n1", "n3");
+        assertThat(ask(4, Change.ADD, "n2")).isEqualTo(Status.INSTALLED);
+        assertThat(operations.restore(1).status()).isEqualTo(Status.INSTALLED);
+        assertThat(members).containsExactly("n1", "n3", "n2");
+        assertThat(Collections.frequency(deeds, "empty")).isEqualTo(2);
+    }
+
+    @Test
+    void aNodeKeepsItsFilesIfItsRemovalWasOverwritten() {
+        assertThat(operations.remove(1, "n3").status()).isEqualTo(Status.INSTALLED);
+        members.add("n3");
+
+        assertThat(operations.restore(1).status()).isEqualTo(Status.INSTALLED);
+        assertThat(deeds).containsExactly("start");
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import raft.harness.cluster.Gist;
 import raft.harness.faults.CoverageGoal;
 import raft.harness.judge.RaftRules;
 import raft.harness.program.Message;
@@ -85,5 +86,19 @@ final class HardSituationsTest {
         observer.received(write);
         assertThat(observer.progress().goals().reached())
                 .containsExactly(CoverageGoal.REPEATED_WRITE);
+    }
+
+    @Test
+    void aSnapshotInsideAnAppend() {
+        Scene scene = new Scene("", false);
+        scene.beginCalmly();
+        String append = "{'type':'append_entries','term':1,'commit_index':3%s}";
+        scene.say(1, 2, append, "");
+        assertThat(scene.messages.progress().goals().count(CoverageGoal.SNAPSHOT)).isZero();
+
+        Said part = scene.say(1, 2, append, ",'serialized':['H4sIAAAA',true,false]");
+
+        assertThat(scene.messages.progress().goals().count(CoverageGoal.SNAPSHOT)).isOne();
+        assertThat(part.gists().getFirst().kind()).isEqualTo(Gist.Kind.SNAPSHOT);
     }
 }

@@ -10,6 +10,7 @@ import org.w3c.dom.Element;
 import raft.harness.judge.CoverageTotals;
 import raft.harness.judge.Overheard;
 import raft.harness.judge.Readings;
+import raft.harness.plan.episodes.OutlinePosition;
 import raft.harness.shards.Shard;
 
 import java.io.IOException;
@@ -495,5 +496,35 @@ final class NightTest {
                 "",
                 0,
                 null);
+    }
+
+    @Test
+    void aNightContinuesTheOutlinesOfTheLastOneWithTheSameNodes() throws Exception {
+        List<Integer> firstTurns = new ArrayList<>();
+        for (String nodes : List.of("one", "one", "other")) {
+            var subject = new NightOptions.Tested(List.of(), nodes, true, List.of(), List.of());
+            run(
+                    new NightOptions(
+                            CELLS.subList(0, 1),
+                            3_600_000,
+                            1_000,
+                            10,
+                            42,
+                            1,
+                            List.of(),
+                            0,
+                            Shard.ALL,
+                            "",
+                            subject),
+                    (arguments, _, _) -> {
+                        Path runs = Path.of(arguments.get(arguments.indexOf("--store") + 1));
+                        firstTurns.add(
+                                OutlinePosition.read(runs).turns().getOrDefault("read/3", 0));
+                        new OutlinePosition(1, 1, Map.of("read/3", 7)).write(runs);
+                        return launch(arguments);
+                    });
+        }
+
+        assertThat(firstTurns).containsExactly(0, 7, 0);
     }
 }

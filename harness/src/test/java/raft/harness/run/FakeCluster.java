@@ -77,6 +77,7 @@ final class FakeCluster implements Cluster {
     long longestRestartMillis;
 
     List<String> crashes = List.of();
+    List<String> failedRestarts = List.of();
     Function<ActiveFault, FaultOutcome> onHeal = fault -> PROVEN;
 
     /** Until this time, all nodes but the leader report that they are candidates. */
@@ -273,6 +274,11 @@ final class FakeCluster implements Cluster {
     @Override
     public List<String> crashes() {
         return crashes;
+    }
+
+    @Override
+    public List<String> failedRestarts() {
+        return failedRestarts;
     }
 
     @Override

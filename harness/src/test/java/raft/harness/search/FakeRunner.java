@@ -125,6 +125,7 @@ final class FakeRunner implements Runner {
                 conditions.waived(),
                 JSON.treeToValue(results, Results.class),
                 played.isFast() ? 10 : 1,
+                Long.MAX_VALUE,
                 false,
                 RunResult.Cost.NONE);
     }

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import raft.harness.faults.ClientPattern;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Promise;
@@ -307,8 +308,10 @@ final class RealLoopTest {
         runner.affordsRestart = false;
         SearchStatistics sums = search(runner, 6, Duration.ofHours(1)).statistics();
         assertThat(List.of(sums.clusterCount(), sums.stormCount())).containsExactly(1L, 6L);
+        // The restarts of outlines are not rationed.
         assertThat(runner.runs.getFirst().scenario().plan().faults())
-                .noneMatch(fault -> fault.kind().restarts());
+                .noneMatch(
+                        fault -> fault.kind().restarts() && fault.clients() == ClientPattern.USUAL);
     }
 
     @Test
@@ -474,5 +477,23 @@ final class RealLoopTest {
         try (var loop = new RealLoop(harder, 3, new SearchOptions(root), first, new Listener())) {
             assertThat(loop.retry(saved, far, far)).isEqualTo(SavedFailure.Retry.CAME_BACK);
         }
+    }
+
+    @Test
+    void aBugWithRareCircumstancesHidesNoOther() throws Exception {
+        ClusterResults totals =
+                search(
+                        (run, results) -> {
+                            if (run.has(FaultKind.CLOCK_DRIFT)
+                                    || run.has(FaultKind.MEMBERSHIP_ASK_REMOVE)) {
+                                readsStale(results);
+                            }
+                        });
+
+        assertThat(totals.findings())
+                .map(Finding::title)
+                .contains("a stale read [wrong clock]")
+                .anyMatch(title -> title.contains("removal"));
+        assertThat(totals.waived()).containsExactly(Promise.WRONG_CLOCKS);
     }
 }

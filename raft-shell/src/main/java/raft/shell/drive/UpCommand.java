@@ -80,7 +80,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
     String kind = "auto";
 
     @Option(
-            names = "--nodes",
+            names = {"--nodes", "--size"},
             paramLabel = "N",
             defaultValue = "5",
             description = "cluster size, 1 to 9 (default: 5)")

@@ -7,6 +7,7 @@ import raft.harness.coverage.CoverageSummary;
 import raft.harness.faults.Promise;
 import raft.harness.files.ShellWords;
 import raft.harness.plan.Scenario;
+import raft.harness.plan.episodes.OutlineAgenda;
 import raft.harness.report.Explained;
 import raft.harness.report.Results;
 import raft.harness.report.ShortPath;
@@ -14,6 +15,7 @@ import raft.harness.report.Summary;
 import raft.harness.search.CampaignFolder;
 import raft.harness.search.ClusterResults;
 import raft.harness.search.Finding;
+import raft.harness.search.Precondition;
 import raft.harness.search.RunResult;
 import raft.harness.search.SearchResult;
 import raft.harness.search.SearchVerdict;
@@ -40,7 +42,7 @@ final class SearchReport {
     static void print(Finding finding, CommandLine command) {
         PrintWriter out = command.getOut();
         out.println();
-        out.println("Finding: " + finding.kind().words());
+        out.println("Finding: " + finding.title());
         Explained explained = TestOutput.explained(finding.run().results(), command.getErr());
         if (explained == null) {
             say(out, "  ", finding.words());
@@ -54,6 +56,13 @@ final class SearchReport {
             out.println();
         }
         printFaults(finding, out);
+        if (finding.preconditions().contains(Precondition.WRONG_CLOCK)) {
+            say(
+                    out,
+                    "  ",
+                    "One node's clock ran too slowly. Leases may assume a bound on that; if yours"
+                            + " do, add --waive wrong-clocks.");
+        }
         out.println("  To explain: " + finding.explain());
         out.println("  To repeat at true speed: " + finding.repeat());
         out.println();
@@ -132,11 +141,22 @@ final class SearchReport {
         for (Finding finding : clusters.findings()) {
             lines.add(
                     "Finding %d: %s (%s)"
-                            .formatted(lines.size() + 1, finding.kind().words(), finding.rule()));
+                            .formatted(lines.size() + 1, finding.title(), finding.rule()));
         }
         clusters.failures().forEach(run -> lines.add(words(run)));
         clusters.unconfirmed().forEach(one -> lines.add(words(one)));
         lines.addAll(coverage(result));
+        OutlineAgenda outlines = clusters.statistics().outlines();
+        if (outlines.playedCount() > 0) {
+            lines.add(
+                    "Interrupted Raft's operations in %d of %d ways."
+                            .formatted(outlines.playedCount(), outlines.knownCount()));
+        }
+        if (outlines.lacksSnapshots()) {
+            lines.add(
+                    "A node missed %d writes, and the lab saw no snapshot. If your Raft has snapshots, lower their threshold to about 50 entries."
+                            .formatted(OutlineAgenda.SNAPSHOT_WRITES_MAX));
+        }
         SearchVerdict verdict = clusters.verdict();
         if (!verdict.caveat().isEmpty()) {
             lines.add((verdict.isInconclusive() ? "NOT ENOUGH: " : "Warning: ") + verdict.caveat());

@@ -97,10 +97,11 @@ public final class TestCommand
     @Nullable String against;
 
     @Option(
-            names = "--nodes",
+            names = {"--nodes", "--size"},
             paramLabel = "N",
             converter = MaelstromOptions.Nodes.Reader.class,
-            description = "cluster size, 1 to 9 (default: 5)")
+            description =
+                    "cluster size, 1 to 9 (default: 5); a search ignores --size in raft.options")
     MaelstromOptions.@Nullable Nodes givenNodes;
 
     @Option(

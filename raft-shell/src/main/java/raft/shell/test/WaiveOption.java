@@ -17,8 +17,8 @@ final class WaiveOption {
             paramLabel = "PROMISES",
             converter = Reader.class,
             description =
-                    "what your store does not promise yet: fresh-reads, progress, or durability (no"
-                            + " node restarts)")
+                    "what your store does not promise yet: fresh-reads, progress, durability (no"
+                            + " node restarts), or wrong-clocks (for leases)")
     private List<Promise> promises = List.of();
 
     /** Reads one promise. */

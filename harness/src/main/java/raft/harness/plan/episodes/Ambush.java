@@ -4,6 +4,8 @@ import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.Cue;
 import raft.harness.faults.Target;
 
+import java.util.EnumSet;
+
 /** A node is hit right after one of its messages. */
 final class Ambush extends Episode {
 
@@ -13,7 +15,7 @@ final class Ambush extends Episode {
 
     @Override
     void write(PlanBuilder plan) {
-        Cue cue = plan.oneOf(Cue.values());
+        Cue cue = plan.oneOf(EnumSet.range(Cue.VOTE_REQUEST, Cue.SNAPSHOT).toArray(Cue[]::new));
         cue = cue == Cue.SNAPSHOT ? Cue.ACKNOWLEDGEMENT : cue;
         boolean isOfCalm = cue == Cue.ENTRIES || cue == Cue.ACKNOWLEDGEMENT || cue == Cue.COMMIT;
         int cut = isOfCalm ? 0 : plan.begin(Moves.cut(plan), Target.LEADER);

@@ -51,6 +51,14 @@ public record ClusterCapabilities(
                 knowsLeader);
     }
 
+    boolean cutsPower() {
+        return faults.contains(FaultKind.DISK_LOST_WRITES);
+    }
+
+    public boolean changesMembers() {
+        return faults.contains(FaultKind.MEMBERSHIP_ASK_REMOVE);
+    }
+
     boolean isPaced() {
         return electionMillis > 0;
     }

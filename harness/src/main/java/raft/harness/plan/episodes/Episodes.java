@@ -1,5 +1,7 @@
 package raft.harness.plan.episodes;
 
+import com.google.common.collect.Sets;
+
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 
@@ -59,10 +61,13 @@ public final class Episodes {
                 .toList();
     }
 
-    /**
-     * Returns the kinds that a search in real time may use. It needs the clocks for their speed.
-     */
+    /** Returns the kinds that a search in real time may use, in episodes or in outlines. */
     public static Set<FaultKind> faultsInRealTime() {
+        return EnumSet.copyOf(Sets.union(ownFaultsInRealTime(), OutlinePlanner.KINDS));
+    }
+
+    /** Episodes make clocks jump and race, which fast clocks cannot do. */
+    static Set<FaultKind> ownFaultsInRealTime() {
         Set<FaultKind> kinds = EnumSet.of(FaultKind.DISK_SLOW);
         kinds.addAll(FaultChoice.STORM_KINDS);
         ALL.forEach(episode -> kinds.addAll(episode.needs().faults()));

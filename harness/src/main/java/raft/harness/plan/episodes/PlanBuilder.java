@@ -4,9 +4,11 @@ import com.google.common.collect.Sets;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.faults.ClientPattern;
 import raft.harness.faults.Cue;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.FaultPlan;
+import raft.harness.faults.NodeReferences;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Target;
 import raft.harness.faults.Trigger;
@@ -18,6 +20,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -76,8 +80,20 @@ final class PlanBuilder {
         then = event;
     }
 
+    /** Lets the next step wait for one event after the other. */
+    void awaitAll(Trigger... events) {
+        await(
+                Stream.of(events)
+                        .reduce((first, event) -> new Trigger.After(event, first))
+                        .orElseThrow());
+    }
+
+    Trigger lapse(double elections) {
+        return new Trigger.Lapse(millis(elections));
+    }
+
     void idle(double elections) {
-        await(new Trigger.Lapse(millis(elections)));
+        await(lapse(elections));
     }
 
     /** Lets the next step wait for one of these messages, if the lab can read them. */
@@ -167,6 +183,47 @@ final class PlanBuilder {
         next = new Trigger.OfFault(faults.size(), Trigger.Stage.STARTED);
         then = null;
         return faults.size();
+    }
+
+    /** Lets a fault pick the node of an earlier one. */
+    void like(int id, int earlier) {
+        change(
+                id,
+                fault ->
+                        fault.with(
+                                new NodeReferences(
+                                        plus(fault.references().like(), earlier),
+                                        fault.references().unlike()),
+                                fault.clients()));
+    }
+
+    /** Lets a fault pick the nodes of earlier ones last. */
+    void unlike(int id, int... earlier) {
+        change(
+                id,
+                fault ->
+                        fault.with(
+                                new NodeReferences(
+                                        fault.references().like(),
+                                        plus(fault.references().unlike(), earlier)),
+                                fault.clients()));
+    }
+
+    void setClients(int id, ClientPattern clients) {
+        change(id, fault -> fault.with(fault.references(), clients));
+    }
+
+    private static List<Long> plus(List<Long> ids, int... more) {
+        return Stream.concat(
+                        ids.stream(),
+                        IntStream.of(more).filter(id -> id != 0).asLongStream().boxed())
+                .toList();
+    }
+
+    private void change(int id, UnaryOperator<PlannedFault> how) {
+        if (id != 0) {
+            faults.set(id - 1, how.apply(faults.get(id - 1)));
+        }
     }
 
     // ---- Random choices

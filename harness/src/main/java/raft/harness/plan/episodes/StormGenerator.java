@@ -47,7 +47,8 @@ public final class StormGenerator {
         }
 
         /** Returns the faults of the next possible episode, or null. */
-        public @Nullable FaultPlan next(ClusterCapabilities cluster) {
+        public @Nullable FaultPlan next(ClusterCapabilities whole) {
+            ClusterCapabilities cluster = whole.within(Episodes.ownFaultsInRealTime());
             for (Episode episode = left.poll(); episode != null; episode = left.poll()) {
                 FaultPlan plan = StormPlanner.repeating(episode, random.nextLong(), cluster, 0);
                 if (episode.needs().areMetBy(cluster) && !plan.faults().isEmpty()) {
@@ -106,7 +107,8 @@ public final class StormGenerator {
         if (!hasNext()) {
             return null;
         }
-        List<Episode> episodes = episodes(Episodes.possibleOn(cluster));
+        List<Episode> episodes =
+                episodes(Episodes.possibleOn(cluster.within(Episodes.ownFaultsInRealTime())));
         return new EpisodeQueue(count++, seeds.nextLong(), episodes);
     }
 

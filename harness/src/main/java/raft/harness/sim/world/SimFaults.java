@@ -237,7 +237,7 @@ final class SimFaults {
             }
             case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
                     throw new IllegalStateException("not simulated: " + fault.action());
-            case FaultAction.Membership _, FaultAction.RaftCommand _ ->
+            case FaultAction.Membership _, FaultAction.RaftCommand _, FaultAction.AdminRequest _ ->
                     throw new IllegalStateException(
                             "a job of the administration: " + fault.action());
         }
@@ -297,7 +297,7 @@ final class SimFaults {
                     named(names).forEach(node -> evidence.add(world.start(node)));
             case FaultAction.CpuQuota _, FaultAction.MemoryLimit _ ->
                     throw new IllegalStateException("not simulated: " + fault.action());
-            case FaultAction.Membership _, FaultAction.RaftCommand _ ->
+            case FaultAction.Membership _, FaultAction.RaftCommand _, FaultAction.AdminRequest _ ->
                     throw new IllegalStateException(
                             "a job of the administration: " + fault.action());
         }

@@ -1,0 +1,109 @@
+package raft.harness.search;
+
+import org.jspecify.annotations.Nullable;
+
+import raft.harness.plan.episodes.ClusterCapabilities;
+import raft.harness.plan.episodes.StormPlanner;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides the size and the special faults of each cluster of a search.
+ *
+ * <p>Power losses make the start slow, and a change of members turns the rules about majorities
+ * off. So only some clusters have them. Clusters of one or two nodes are cheap, and run beside the
+ * others now and then. Many programs cannot be so small, so such a size gets only one try.
+ */
+final class ClusterRota {
+    /** A removal changes the quorum of an even size. */
+    private static final List<Integer> SIZES_FOR_MEMBERS = List.of(4, 3, 4, 4, 5);
+
+    private static final List<Integer> TINY_SIZES = List.of(2, 1, 2);
+    private static final double TINY_PERIOD_SECONDS = 45;
+
+    /**
+     * @param number counts all clusters from 0
+     * @param isExtra whether it is a tiny one, which the user has not asked for
+     */
+    record Shape(
+            int number, int size, boolean cutsPower, boolean changesMembers, boolean isExtra) {}
+
+    private final int fixedSize;
+    private final Deadline youth = Deadline.after(Duration.ofMinutes(2));
+    private final Set<Integer> unprovenSizes = new HashSet<>();
+    private volatile boolean offersMembers;
+    private int count = 1;
+    private int plainCount = 1;
+    private int memberCount;
+    private int tinyCount;
+    private double lastTinySeconds;
+
+    /**
+     * @param fixedSize 0 if the sizes take turns
+     */
+    ClusterRota(int fixedSize) {
+        this.fixedSize = fixedSize;
+    }
+
+    /** Any thread may call this. */
+    void learnFrom(ClusterCapabilities cluster) {
+        if (cluster.changesMembers()) {
+            offersMembers = true;
+        }
+    }
+
+    /**
+     * Returns how much of a plain cluster's storms are outlines. Episodes find the bugs of young
+     * Rafts sooner, so they come first unless the Raft has shown the features of a mature one.
+     */
+    double outlineShare(boolean hasSnapshots) {
+        return offersMembers || hasSnapshots || youth.hasPassed() ? 0.8 : 0.1;
+    }
+
+    Shape first() {
+        return new Shape(0, sized(StormPlanner.size(0)), false, false, false);
+    }
+
+    Shape next() {
+        if (offersMembers && memberCount < plainCount) {
+            int size = SIZES_FOR_MEMBERS.get(memberCount++ % SIZES_FOR_MEMBERS.size());
+            return new Shape(count++, sized(size), false, true, false);
+        }
+        int turn = plainCount++;
+        boolean cutsPower = turn % (offersMembers ? 3 : 5) == 1;
+        return new Shape(
+                count++,
+                sized(StormPlanner.size(cutsPower && offersMembers ? 0 : turn)),
+                cutsPower,
+                false,
+                false);
+    }
+
+    private int sized(int usual) {
+        return fixedSize == 0 ? usual : fixedSize;
+    }
+
+    /** Returns a tiny cluster if one is due at this age of the search, or null. */
+    @Nullable Shape nextTiny(double seconds) {
+        if (fixedSize != 0 || seconds < lastTinySeconds + TINY_PERIOD_SECONDS) {
+            return null;
+        }
+        lastTinySeconds = seconds;
+        int size = TINY_SIZES.get(tinyCount++ % TINY_SIZES.size());
+        return unprovenSizes.add(size)
+                ? new Shape(count++, size, size == 1, size == 2, true)
+                : null;
+    }
+
+    void tinyEnded(double seconds) {
+        lastTinySeconds = seconds;
+    }
+
+    /** Takes a tiny cluster that has accepted writes. */
+    void worked(Shape tiny) {
+        unprovenSizes.remove(tiny.size);
+    }
+}
