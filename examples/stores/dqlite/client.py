@@ -1,5 +1,6 @@
 """The lab's client for server.py."""
 import raftlab
+from messages import decode
 
 ERRORS = {"not-leader": raftlab.NotLeader, "aborted": raftlab.Aborted, "unknown": raftlab.LeadershipLost}
 
@@ -20,7 +21,7 @@ FUNCTIONS = dict(
     add_member=lambda node, other: ask(node, f"add {other.index}"),
     remove_member=lambda node, other: ask(node, f"remove {other.index}"),
     transfer_leader=lambda node, other: ask(node, f"transfer {other.index}"),
-    REJOINS_EMPTY=True, REJOINS_RUNNING=True)
+    decode=decode, REJOINS_EMPTY=True, REJOINS_RUNNING=True)
 
 if __name__ == "__main__":
     raftlab.serve(**FUNCTIONS)
