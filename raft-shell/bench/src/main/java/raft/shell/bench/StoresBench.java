@@ -109,18 +109,24 @@ final class StoresBench implements Callable<Integer> {
         // Unlike the examples, this store has no correct configuration.
         String parent = store.equals("pysyncobj") ? "raft-shell/bench" : "examples/stores";
         Path project = Home.folder().resolve(parent).resolve(store).toAbsolutePath();
-        if (!Files.isDirectory(project.resolve("installed"))
-                && new ProcessBuilder(project.resolve("install").toString())
-                                .inheritIO()
-                                .start()
-                                .waitFor()
-                        != 0) {
+        if (!Files.isDirectory(project.resolve("installed"))) {
+            install(project);
+        }
+        return project;
+    }
+
+    /**
+     * @param version none for the usual one
+     */
+    static void install(Path project, String... version) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(version));
+        command.addFirst(project.resolve("install").toString());
+        if (new ProcessBuilder(command).inheritIO().start().waitFor() != 0) {
             throw new IOException(
-                    store
+                    project.getFileName()
                             + " could not be installed; examples/stores/README.md says what it"
                             + " needs");
         }
-        return project;
     }
 
     private Row measure(Path project, Path runs) throws IOException, InterruptedException {
@@ -179,7 +185,7 @@ final class StoresBench implements Callable<Integer> {
         return searches.stream().mapToDouble(figure).sorted().toArray()[searches.size() / 2];
     }
 
-    private static ProcessBuilder lab(Path project, Path store, String... words) {
+    static ProcessBuilder lab(Path project, Path store, String... words) {
         List<String> all = new ArrayList<>(List.of(words));
         all.addFirst(Home.folder().resolve("raft").toAbsolutePath().toString());
         all.add("--store=" + store);
