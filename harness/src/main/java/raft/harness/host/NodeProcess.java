@@ -66,6 +66,9 @@ final class NodeProcess {
     /** Whether a fault would explain an exit of the process. Reset once a new process answers. */
     private boolean harmed;
 
+    /** Whether this process has met a fault after which it may stop on purpose, at any time. */
+    private boolean mayStopLate;
+
     // Guarded by this, because the thread of the run reads them at its end.
     private final List<Exit> exits = new ArrayList<>();
     private long logBytesAtStart;
@@ -366,6 +369,7 @@ final class NodeProcess {
 
     /** Notes that a fault may still end this process, so an exit does not count as a crash. */
     void markHarmed() {
+        mayStopLate = true;
         harmed = true;
     }
 
@@ -432,6 +436,10 @@ final class NodeProcess {
     private FaultOutcome killNow(long fault) throws IOException {
         State before = state();
         if (!before.running()) {
+            if (killedBy.isEmpty() && mayStopLate) {
+                killedBy.add(fault);
+                return proveDead("had stopped after an earlier fault", false);
+            }
             if (killedBy.isEmpty()) {
                 return found(
                         Status.SKIPPED,
@@ -571,6 +579,7 @@ final class NodeProcess {
         control.start();
         restarts.accept(host.node());
         accounted = false;
+        mayStopLate = false;
         // The new process is not paused, even if the old one was.
         overtaken.addAll(pausedBy);
         pausedBy.clear();

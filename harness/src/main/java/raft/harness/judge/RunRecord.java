@@ -105,6 +105,13 @@ public final class RunRecord {
             return wasInstalled() && metRequest && outages.any().isOver();
         }
 
+        /**
+         * Returns whether the others elected a leader and served while it kept the old one away.
+         */
+        public boolean hasReplacedLeader() {
+            return mustElect && termAtHeal > termBefore && successCount > 0;
+        }
+
         /** Returns whether the cluster skipped the fault because it could not be injected. */
         public boolean wasSkipped() {
             return injected != null && injected.status() == FaultOutcome.Status.SKIPPED;
@@ -604,10 +611,20 @@ public final class RunRecord {
     }
 
     /**
-     * Returns whether the nodes that must serve are a majority, whoever the members are. A removed
-     * node need not serve, and neither does one whose sync has failed, until its next start.
+     * Returns whether the nodes that must serve were a majority of a stuck cluster, whoever its
+     * members are.
      */
     public boolean hasSureMajority() {
+        Set<String> excused = excusedNodes();
+        return excused.isEmpty()
+                || 2 * Sets.union(excused, Set.copyOf(stuckWithout)).size() < lastStatus.size();
+    }
+
+    /**
+     * A removed node need not serve, and neither does one whose sync has failed, until its next
+     * start.
+     */
+    private Set<String> excusedNodes() {
         Set<String> leaving = new HashSet<>();
         Set<String> unsynced = new HashSet<>();
         for (FaultRecord fault : faults.values()) {
@@ -621,8 +638,12 @@ public final class RunRecord {
                 unsynced.removeAll(kill.nodes());
             }
         }
-        int excused = Sets.union(leaving, unsynced).size();
-        return excused == 0 || 2 * excused < lastStatus.size();
+        if (hasChangedMembers()) {
+            lastStatus.stream()
+                    .filter(node -> !node.reachable())
+                    .forEach(node -> leaving.add(node.node()));
+        }
+        return Sets.union(leaving, unsynced);
     }
 
     /** Says how far a stuck cluster came. */

@@ -84,6 +84,16 @@ public record Finding(
         // The reads that show a lost write often begin the next episode.
         List<List<PlannedFault>> last =
                 PlanParts.last(worst.episodes(), worst.kind == Kind.LOST_WRITE ? 2 : 1);
+        Set<Long> begun =
+                worst.faults().stream().map(Results.FaultResult::id).collect(Collectors.toSet());
+        last =
+                last.stream()
+                        .map(
+                                episode ->
+                                        episode.stream()
+                                                .filter(fault -> begun.contains(fault.id()))
+                                                .toList())
+                        .toList();
         return new Finding(
                 worst.kind,
                 worst.rule,

@@ -34,6 +34,7 @@ final class ProgramProfile {
     private double quickestStartSeconds = Double.MAX_VALUE;
     private boolean isRaft;
     private boolean knowsLeader;
+    private boolean hasThreeVoters;
     private boolean hasSynced;
     private boolean hasMissedSync;
     private boolean hasStartedWithLauncher;
@@ -78,7 +79,10 @@ final class ProgramProfile {
 
     /** A young cluster has sent too few messages to show what earlier ones have shown. */
     synchronized void learnFrom(Cluster cluster, RunRecord record) {
+        boolean hasThreeMembers = cluster.nodes().size() == 3 && !record.hasChangedMembers();
         for (RunRecord.FaultRecord fault : record.faults()) {
+            // Two voters could not have replaced their leader.
+            hasThreeVoters |= hasThreeMembers && fault.hasReplacedLeader();
             if (fault.resolved.action() instanceof FaultAction.OfSyncs) {
                 hasSynced |= fault.wasInstalled();
                 hasMissedSync |= !fault.wasInstalled();
@@ -90,6 +94,9 @@ final class ProgramProfile {
 
     synchronized ClusterCapabilities capabilities(Cluster cluster) {
         Set<FaultKind> possible = Sets.complementOf(cluster.impossible().keySet(), FaultKind.class);
+        if (!isRaft && !(hasThreeVoters && cluster.nodes().size() == 3)) {
+            possible.remove(FaultKind.PARTITION_BARE_MAJORITY);
+        }
         // Each of these would wait for seconds for a sync that never comes.
         if (hasMissedSync && !hasSynced) {
             possible.removeAll(

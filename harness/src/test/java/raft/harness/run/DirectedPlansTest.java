@@ -184,4 +184,29 @@ final class DirectedPlansTest {
                 .map(Results.BrokenRule::rule)
                 .containsExactly("crash");
     }
+
+    @ParameterizedTest
+    @CsvSource({"pause-one,violation", "disk-sync-fails-once,insufficient-evidence"})
+    void aBareMajorityNeedNotServeAfterAFailedSync(String first, String verdict) throws Exception {
+        cluster.refusal = _ -> cluster.injected.isEmpty() ? null : "refused";
+
+        assertThat(
+                        run(
+                                        "'kind':'" + first + "'",
+                                        "'kind':'partition-bare-majority','trigger':'fault 1"
+                                                + " ended','unlike':[1]")
+                                .verdict())
+                .isEqualTo(verdict);
+    }
+
+    @Test
+    void aRemovalAndANodeThatIsDownLeaveNoSureMajority() throws Exception {
+        cluster.refusal = _ -> cluster.injected.isEmpty() ? null : "refused";
+        cluster.down = List.of("n3");
+
+        assertThat(
+                        run("'kind':'pause-one','until':'500 ms'", "'kind':'membership-ask-remove'")
+                                .verdict())
+                .isEqualTo("insufficient-evidence");
+    }
 }

@@ -84,6 +84,7 @@ final class FakeCluster implements Cluster {
     long candidatesUntilNanos;
 
     ClientSide clientSide = ClientSide.NONE;
+    List<String> down = List.of();
     boolean mustRecover;
     boolean healedAll;
     boolean closed;
@@ -236,7 +237,7 @@ final class FakeCluster implements Cluster {
             seen.add(
                     new NodeStatus(
                             node,
-                            true,
+                            !down.contains(node),
                             node.equals(leads)
                                     ? "leader"
                                     : nowNanos < candidatesUntilNanos ? "candidate" : "follower",

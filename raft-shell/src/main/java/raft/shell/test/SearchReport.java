@@ -235,7 +235,7 @@ final class SearchReport {
                                 : "A plan of " + count + (count == 1 ? " fault" : " faults"))
                         + " on "
                         + scenario.options().nodeCount()
-                        + " nodes"
+                        + (scenario.options().nodeCount() == 1 ? " node" : " nodes")
                         + (finding.rounds() > 1 && count > 0
                                 ? ", played " + finding.rounds() + " times in a row,"
                                 : "")

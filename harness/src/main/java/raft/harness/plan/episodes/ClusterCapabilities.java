@@ -26,7 +26,8 @@ public record ClusterCapabilities(
         faults = Sets.newEnumSet(faults, FaultKind.class);
         faults.removeIf(kind -> members.size() == 1 && kind.needsSeveralNodes());
         // In a paced plan, its stall is a violation, and only a Raft must not stall.
-        if (electionMillis > 0 && !hearsRaft) {
+        // A store that can transfer leadership counts as one.
+        if (electionMillis > 0 && !hearsRaft && !faults.contains(FaultKind.RAFT_ASK_TRANSFER)) {
             faults.remove(FaultKind.PARTITION_BARE_MAJORITY);
         }
     }

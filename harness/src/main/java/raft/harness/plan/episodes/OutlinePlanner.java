@@ -370,8 +370,22 @@ final class OutlinePlanner {
         plan.end(restart);
     }
 
-    /** Takes the leader away. A peer that never catches up then stalls the cluster. */
+    /**
+     * Takes other followers away, and then the leader. A peer that never catches up stalls the
+     * cluster.
+     */
     private void relyOnPeer() {
+        if (peer != 0) {
+            int followers =
+                    plan.add(
+                            FaultKind.PARTITION_BARE_MAJORITY,
+                            Target.NOT_LEADER,
+                            MOMENT,
+                            Trigger.TIME);
+            plan.unlike(followers, peer);
+            plan.setClients(followers, ClientPattern.PROBE);
+            plan.end(followers);
+        }
         int cut = plan.add(FaultKind.PARTITION_BARE_MAJORITY, Target.LEADER, 1, Trigger.TIME);
         if (cut == 0) {
             cut = plan.begin(FaultKind.PARTITION_ONE, Target.LEADER);
