@@ -197,6 +197,9 @@ final class ActiveFaults {
         }
         long nextMillis = Long.MAX_VALUE;
         for (Fault fault : List.copyOf(inForce.values())) {
+            if (isOpenRemoval(fault.planned) && (!isQuiet() || run.state.isRecovering())) {
+                continue;
+            }
             Trigger until = fault.planned.until();
             long latestMillis =
                     Math.max(fault.earliestEndMillis, changedMillis) + untilPatienceMillis();
@@ -209,8 +212,7 @@ final class ActiveFaults {
             nextMillis = Math.min(nextMillis, fault.until.wakeMillis(nowMillis));
             if (fault.earliestEndMillis > nowMillis) {
                 nextMillis = Math.min(nextMillis, fault.earliestEndMillis);
-            } else if (isOpenRemoval(fault.planned) && (!isQuiet() || run.state.isRecovering())) {
-                continue;
+
             } else if (awaitsMajority(fault)) {
                 if (run.now() - changedMillis * 1_000_000 >= run.stallNanos()) {
                     giveUpOnMajority(fault);

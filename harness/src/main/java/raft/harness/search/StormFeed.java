@@ -227,7 +227,7 @@ final class StormFeed implements Runner.EpisodeSource {
         boolean staysLong =
                 growsOld
                         && !progress.isWorn()
-                        && age < Math.max(STORM_TIME_MAX.toSeconds(), budget.secondsLeft() / 10);
+                        && (age < STORM_TIME_MAX.toSeconds() || age < budget.secondsLeft() / 10);
         int starts = staysLong ? STARTS_PER_LONG_LIFE : STARTS_PER_LIFE;
         boolean hasTimeForAnother =
                 budget.secondsLeft() >= STARTS_PER_LIFE * progress.startSeconds();
