@@ -26,12 +26,15 @@ final class CommitRules {
     /** See {@link Assumption.CommitQuorum}. */
     private final int quorumMax;
 
+    private final boolean assumesLearners;
+
     CommitRules(Reading reading, Reigns reigns, Calibration calibration, Dialect dialect) {
         this.quorumMax =
                 dialect.all(Assumption.CommitQuorum.class).stream()
                         .mapToInt(Assumption.CommitQuorum::size)
                         .min()
                         .orElse(Integer.MAX_VALUE);
+        this.assumesLearners = !dialect.all(Assumption.Learners.class).isEmpty();
         this.reading = reading;
         this.reigns = reigns;
         this.calibration = calibration;
@@ -91,7 +94,11 @@ final class CommitRules {
                 voterCount += reigns.voters.contains(follower.getKey()) ? 0 : 1;
             }
         }
-        return holderCount >= Math.min(quorum(voterCount), quorumMax);
+        // Guessed learners, a guessed voter and half a quorum together would excuse any commit.
+        boolean mayBeHalf =
+                !assumesLearners || reigns.voters.containsAll(reign.acknowledged.keySet());
+        return holderCount
+                >= Math.min(mayBeHalf ? quorum(voterCount) : voterCount / 2 + 1, quorumMax);
     }
 
     /** Returns the highest index that so many nodes have, including the leader. */
