@@ -45,6 +45,8 @@ public final class SearchStatistics {
                         results.faults().isEmpty() || feed.shape.isExtra()
                                 ? CoverageTotals.ofAuxiliary(results.messages())
                                 : CoverageTotals.of(results.messages()));
+        // The cuts that measure the timers can already show a bug.
+        coverage.goals().addAll(GoalCounts.of(results.situations()));
         if (feed.episodeCount() == 0) {
             return;
         }
@@ -54,7 +56,7 @@ public final class SearchStatistics {
         nodeSeconds += results.seconds();
         firstStormSeconds = Math.min(firstStormSeconds, (feed.beganNanos() - startNanos) / 1e9);
         sizes.add(run.scenario().options().nodeCount());
-        coverage.goals().addAll(GoalCounts.of(results.situations()));
+
         sawLeader |= !results.leaders().isEmpty();
         if (run.isChecked() && !feed.shape.isExtra()) {
             leaderCount += Math.max(0, results.leaders().size() - 1);

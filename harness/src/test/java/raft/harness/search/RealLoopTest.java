@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import raft.harness.faults.ClientPattern;
+import raft.harness.faults.CoverageGoal;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.PlannedFault;
 import raft.harness.faults.Promise;
@@ -495,5 +496,24 @@ final class RealLoopTest {
                 .contains("a stale read [wrong clock]")
                 .anyMatch(title -> title.contains("removal"));
         assertThat(totals.waived()).containsExactly(Promise.WRONG_CLOCKS);
+    }
+
+    @Test
+    void aBugBeforeTheFirstStormKeepsItsCoverage() throws Exception {
+        SearchTotals totals =
+                search(
+                                new FakeRunner(
+                                        folder,
+                                        (_, results) -> {
+                                            breaks(Rules.ONE_VOTE, results);
+                                            results.withObject("situations")
+                                                    .put(CoverageGoal.NEW_LEADER.label(), 1);
+                                        }),
+                                Integer.MAX_VALUE,
+                                Duration.ofHours(1))
+                        .totals();
+
+        assertThat(totals.seedCount()).isZero();
+        assertThat(totals.coverage().goals().reached()).containsExactly(CoverageGoal.NEW_LEADER);
     }
 }
