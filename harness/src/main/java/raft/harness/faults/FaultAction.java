@@ -35,6 +35,10 @@ public sealed interface FaultAction {
         };
     }
 
+    default boolean mayChangeMembers() {
+        return this instanceof Membership || !nodesThatLeave().isEmpty();
+    }
+
     /** Returns the nodes that may cease to be members. */
     default List<String> nodesThatLeave() {
         return switch (this) {

@@ -46,8 +46,7 @@ public record Needs(boolean clocks, boolean syncs, boolean files, boolean power,
                         .anyMatch(
                                 action ->
                                         action instanceof FaultAction.LogDamage
-                                                || action instanceof FaultAction.Membership
-                                                || !action.nodesThatLeave().isEmpty()),
+                                                || action.mayChangeMembers()),
                 actions.stream().anyMatch(action -> action instanceof FaultAction.LostWrites));
     }
 

@@ -1,7 +1,5 @@
 package raft.harness.judge;
 
-import com.google.common.collect.Sets;
-
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.history.HistoryEvent;
@@ -11,14 +9,12 @@ import raft.harness.cluster.Invocation;
 import raft.harness.cluster.NodeStatus;
 import raft.harness.cluster.Outcomes;
 import raft.harness.faults.ActiveFault;
-import raft.harness.faults.FaultAction;
 import raft.harness.faults.FaultOutcome;
 import raft.harness.faults.PlannedFault;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -608,42 +604,6 @@ public final class RunRecord {
     public boolean hasChangedMembers() {
         return faults.values().stream()
                 .anyMatch(fault -> !fault.resolved.action().nodesThatLeave().isEmpty());
-    }
-
-    /**
-     * Returns whether the nodes that must serve were a majority of a stuck cluster, whoever its
-     * members are.
-     */
-    public boolean hasSureMajority() {
-        Set<String> excused = excusedNodes();
-        return excused.isEmpty()
-                || 2 * Sets.union(excused, Set.copyOf(stuckWithout)).size() < lastStatus.size();
-    }
-
-    /**
-     * A removed node need not serve, and neither does one whose sync has failed, until its next
-     * start.
-     */
-    private Set<String> excusedNodes() {
-        Set<String> leaving = new HashSet<>();
-        Set<String> unsynced = new HashSet<>();
-        for (FaultRecord fault : faults.values()) {
-            FaultAction action = fault.resolved.action();
-            if (fault.mayLast()) {
-                leaving.addAll(action.nodesThatLeave());
-            }
-            if (action instanceof FaultAction.FailedSync failed && !fault.wasSkipped()) {
-                unsynced.addAll(failed.nodes());
-            } else if (action instanceof FaultAction.Kill kill && fault.wasHealed()) {
-                unsynced.removeAll(kill.nodes());
-            }
-        }
-        if (hasChangedMembers()) {
-            lastStatus.stream()
-                    .filter(node -> !node.reachable())
-                    .forEach(node -> leaving.add(node.node()));
-        }
-        return Sets.union(leaving, unsynced);
     }
 
     /** Says how far a stuck cluster came. */

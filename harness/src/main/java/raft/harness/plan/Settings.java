@@ -59,11 +59,7 @@ public record Settings(
                         .filter(kind -> Promise.ruleOut(asked.waived(), kind))
                         .map(FaultKind::family)
                         .toList();
-        String names =
-                faultNames(
-                        asked,
-                        unusual.isEmpty() ? policy : policy.without(unusual),
-                        members.size());
+        String names = faultNames(asked, policy.without(unusual), members.size());
         FaultPlan plan = asked.faults().plan();
         FaultChoice choice = plan == null ? FaultChoice.parse(names) : FaultChoice.ofPlan(plan);
         return new Settings(

@@ -30,6 +30,7 @@ import raft.harness.files.Scrubber;
 import raft.harness.files.Secrets;
 import raft.harness.files.ShellWords;
 import raft.harness.judge.Evidence;
+import raft.harness.judge.ExcusedNodes;
 import raft.harness.judge.Gate;
 import raft.harness.judge.Judge;
 import raft.harness.judge.Judges;
@@ -603,7 +604,7 @@ public final class TestRun {
                 cluster.failedRestarts()
                         .forEach(line -> judgments.add(Judgment.violation(Rules.CRASH, line)));
             }
-            mustProgress &= !cluster.mayRightlyStall() && record.hasSureMajority();
+            mustProgress &= !cluster.mayRightlyStall() && ExcusedNodes.leaveMajority(record);
             goals = ReachedGoals.of(record, cluster);
             exits = cluster.exits();
             warnings = cluster.warnings();

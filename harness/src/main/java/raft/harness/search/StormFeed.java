@@ -64,7 +64,7 @@ final class StormFeed implements Runner.EpisodeSource {
     private double stormEndNodeSeconds;
     private OutlineAgenda.@Nullable Turn outline;
     private int outlinesLeft;
-    private double outlineCredit;
+    private double outlineCredit = 0.5;
     private long snapshotCount;
 
     // The search reads these after the run.
@@ -98,7 +98,7 @@ final class StormFeed implements Runner.EpisodeSource {
                                     && !shape.changesMembers());
         }
         this.cutsPower = faults.stream().anyMatch(FaultKind::cutsPower);
-        this.outlineCredit = 0.5;
+
         this.growsOld = shape.number() % 8 == 3;
         this.empty = emptyCluster(options.seed(shape.number()), shape.size(), options);
     }

@@ -187,7 +187,7 @@ public final class Wiretap implements Eavesdropper {
                     .filter(nodes::containsKey)
                     .map(nodes::get)
                     .forEach(messages::mayForget);
-            if (action instanceof FaultAction.Membership || !action.nodesThatLeave().isEmpty()) {
+            if (action.mayChangeMembers()) {
                 messages.membersChange();
             }
             if (action instanceof FaultAction.FullDisk

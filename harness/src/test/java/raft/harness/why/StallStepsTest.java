@@ -38,6 +38,11 @@ final class StallStepsTest {
     }
 
     private Step step() {
+        return new StallSteps(evidence(messages), END_NANOS).find();
+    }
+
+    /** Returns the evidence of a run that has recorded nothing but messages. */
+    static Evidence evidence(List<Sent> messages) {
         Facts facts =
                 new Facts(
                         List.of(),
@@ -54,7 +59,7 @@ final class StallStepsTest {
                         List.of(),
                         new Facts.Coverage(true, true, true, false),
                         null);
-        return new StallSteps(Evidence.of(facts), END_NANOS).find();
+        return Evidence.of(facts);
     }
 
     private void reject(long index) {

@@ -1,0 +1,48 @@
+package raft.harness.judge;
+
+import com.google.common.collect.Sets;
+
+import raft.harness.faults.FaultAction;
+
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * The nodes from which a run may not demand progress. A removed node need not serve, and neither
+ * does one whose sync has failed, until its next start.
+ */
+public final class ExcusedNodes {
+    private ExcusedNodes() {}
+
+    /**
+     * Returns whether the other nodes were a majority of a stuck cluster, whoever its members are.
+     */
+    public static boolean leaveMajority(RunRecord record) {
+        Set<String> excused = of(record);
+        return excused.isEmpty()
+                || 2 * Sets.union(excused, Set.copyOf(record.stuckWithout)).size()
+                        < record.lastStatus().size();
+    }
+
+    private static Set<String> of(RunRecord record) {
+        Set<String> leaving = new HashSet<>();
+        Set<String> unsynced = new HashSet<>();
+        for (RunRecord.FaultRecord fault : record.faults()) {
+            FaultAction action = fault.resolved.action();
+            if (fault.mayLast()) {
+                leaving.addAll(action.nodesThatLeave());
+            }
+            if (action instanceof FaultAction.FailedSync failed && !fault.wasSkipped()) {
+                unsynced.addAll(failed.nodes());
+            } else if (action instanceof FaultAction.Kill kill && fault.wasHealed()) {
+                unsynced.removeAll(kill.nodes());
+            }
+        }
+        if (record.hasChangedMembers()) {
+            record.lastStatus().stream()
+                    .filter(node -> !node.reachable())
+                    .forEach(node -> leaving.add(node.node()));
+        }
+        return Sets.union(leaving, unsynced);
+    }
+}
