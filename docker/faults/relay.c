@@ -1,8 +1,9 @@
 /*
- * relay LINK=ADDRESS...
+ * relay LINK=ADDRESS[=MAC]...
  *
  * Carries the packets between nodes whose links a bridge has isolated from each other. It writes each packet to standard output, and
  * delivers those that come back on standard input. So the lab decides which packets arrive, and when.
+ * With their hardware addresses (MAC), it is a neighbour of the nodes instead, to which they send their packets for each other.
  *
  * A record is a length of 4 bytes in network order, and a frame: the receiver's address, the kernel's virtio_net_hdr, the Ethernet
  * header, and a packet of IPv4. A broadcast or multicast gives one record for each receiver. An empty record on standard input comes
@@ -18,6 +19,7 @@
 #include <linux/if_packet.h>
 #include <linux/virtio_net.h>
 #include <net/if.h>
+#include <netinet/ether.h>
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <stdbool.h>
@@ -25,6 +27,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -43,10 +46,13 @@
 static struct node {
   int link;
   struct in_addr address;
+  struct ether_addr hardware;
 } nodes[NODES_MAX];
 
 static int node_count;
 static int wire;
+static bool is_neighbour;
+static struct ether_addr own_hardware;
 static uint8_t frame[FRAME_BYTES_MAX];
 
 static void need(bool is_ok, const char *what) {
@@ -76,6 +82,10 @@ static const struct node *node_at(size_t offset) {
 /* A packet that the receiver has no room for is lost, as on any link. */
 static void deliver(size_t length) {
   const struct node *to = node_at(0);
+  if (to && is_neighbour) {
+    memcpy(frame + ETHERNET_AT, &to->hardware, ETH_ALEN);
+    memcpy(frame + ETHERNET_AT + ETH_ALEN, &own_hardware, ETH_ALEN);
+  }
   if (to) {
     struct sockaddr_ll link = {.sll_family = AF_PACKET, .sll_protocol = htons(number_at(PACKET_AT - 2)), .sll_ifindex = to->link};
     (void)sendto(wire, frame + HEADER_AT, length - HEADER_AT, 0, (struct sockaddr *)&link, sizeof link);
@@ -101,10 +111,15 @@ static void pass_on(size_t length, const struct node *to) {
   }
 }
 
+/* A bridge also floods frames for others, such as those of clients. */
+static bool is_ours(void) {
+  return !is_neighbour || (!is_arp() && ((frame[ETHERNET_AT] & 1) || memcmp(frame + ETHERNET_AT, &own_hardware, ETH_ALEN) == 0));
+}
+
 static void drain_wire(void) {
   for (ssize_t count; (count = recv(wire, frame + HEADER_AT, sizeof frame - HEADER_AT, MSG_DONTWAIT)) > 0;) {
     size_t length = HEADER_AT + count;
-    if (length < PACKET_AT + (is_arp() ? ARP_BYTES : IP_HEADER_BYTES)) {
+    if (length < PACKET_AT + (is_arp() ? ARP_BYTES : IP_HEADER_BYTES) || !is_ours()) {
       continue;
     }
     const struct node *to = node_at(PACKET_AT + (is_arp() ? ARP_TARGET_AT : IP_DESTINATION_AT));
@@ -177,18 +192,33 @@ static void pass_output(int marks) {
   }
 }
 
+static void find_own_hardware(void) {
+  struct ifreq request = {0};
+  need(if_indextoname(nodes[0].link, request.ifr_name) && ioctl(wire, SIOCGIFHWADDR, &request) == 0, "hardware address");
+  memcpy(&own_hardware, request.ifr_hwaddr.sa_data, ETH_ALEN);
+}
+
 int main(int count, char **words) {
   for (; node_count < count - 1; node_count++) {
     char *address = strchr(words[node_count + 1], '=');
     if (!address || node_count == NODES_MAX) {
-      fputs("usage: relay LINK=ADDRESS...\n", stderr);
+      fputs("usage: relay LINK=ADDRESS[=MAC]...\n", stderr);
       return 2;
     }
     *address++ = '\0';
+    char *hardware = strchr(address, '=');
+    if (hardware) {
+      *hardware++ = '\0';
+      is_neighbour = true;
+      need(ether_aton_r(hardware, &nodes[node_count].hardware), hardware);
+    }
     nodes[node_count].link = if_nametoindex(words[node_count + 1]);
     need(nodes[node_count].link && inet_pton(AF_INET, address, &nodes[node_count].address) == 1, address);
   }
   open_wire();
+  if (is_neighbour) {
+    find_own_hardware();
+  }
   int marks[2];
   need(pipe(marks) == 0, "pipe");
   pid_t child = fork();

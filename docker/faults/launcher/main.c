@@ -3,6 +3,7 @@
  *
  * Runs any program with wrong clocks, and with slow or failing syncs. It needs no privilege. Files in FOLDER control it (control.c).
  * With "files", it watches the program's files instead (files.c). With "clocks,fast", the lab sets the speed of its time.
+ * "launcher now" prints the monotonic time of this kernel in nanoseconds, for a lab that runs on another one.
  *
  * This process becomes the program, so process ID, signals and exit status stay as they are. A second process, the tracer, follows
  * it and all its descendants. If tracing is not allowed, the program runs untouched, and FOLDER/problem says why.
@@ -140,6 +141,9 @@ static unsigned parse_jobs(const char *text) {
 }
 
 int main(int count, char **words) {
+  if (count == 2 && strcmp(words[1], "now") == 0) {
+    return printf("%lld\n", (long long)true_time(CLOCK_MONOTONIC)) < 0;
+  }
   if (count < 4) {
     fputs("usage: launcher FOLDER clocks|syncs|clocks,syncs|files PROGRAM ARGUMENT...\n", stderr);
     return STATUS_USAGE;

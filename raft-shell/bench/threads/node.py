@@ -4,6 +4,7 @@
 Usage: node.py INDEX COUNT [SLOW]
 
 Node i listens on 127.0.0.1: at port 9000+i for peers, and at port 8000+i for clients. SLOW multiplies all timers.
+The variable HOSTS may name a host for each node instead, with commas between them.
 The node keeps its state in the file raft-i.wal in the current folder.
 
 Peers exchange one JSON object per line. A connection carries one RPC at a time, and is reused afterwards.
@@ -26,7 +27,8 @@ import zlib
 from collections.abc import Callable
 from typing import Any
 
-HOST, PEER_PORT, CLIENT_PORT = "127.0.0.1", 9000, 8000
+HOSTS = [socket.gethostbyname(name) for name in os.environ.get("HOSTS", "").split(",") if name] or ["127.0.0.1"] * 9
+PEER_PORT, CLIENT_PORT = 9000, 8000
 
 # Timers in seconds, before SLOW is applied.
 ELECTION_MIN, ELECTION_MAX = 0.3, 0.6
@@ -146,7 +148,7 @@ class RpcClient:
             connection = self.idle.pop() if self.idle else None
         try:
             if connection is None:
-                connection = Connection(socket.create_connection((HOST, self.port), self.timeout))
+                connection = Connection(socket.create_connection((HOSTS[self.port - PEER_PORT], self.port), self.timeout))
             connection.send(json.dumps(request))
             reply: Message = json.loads(connection.receive())
         except (OSError, ValueError):
@@ -508,8 +510,8 @@ def main() -> None:
     slow = float(sys.argv[3]) if len(sys.argv) == 4 else 1.0
     threading.excepthook = crash
     raft = Raft(me, count, slow)
-    peers = socket.create_server((HOST, PEER_PORT + me))
-    clients = socket.create_server((HOST, CLIENT_PORT + me))
+    peers = socket.create_server((HOSTS[me], PEER_PORT + me))
+    clients = socket.create_server((HOSTS[me], CLIENT_PORT + me))
     raft.start()
     spawn(accept, peers, lambda line: answer_peer(raft, line))
     accept(clients, lambda line: answer_client(raft, line))

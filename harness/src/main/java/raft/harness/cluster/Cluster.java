@@ -212,4 +212,9 @@ public interface Cluster extends AutoCloseable {
     /** Ends the cluster and removes everything that belongs to it. */
     @Override
     void close();
+
+    /** Returns why the lab cannot carry the nodes' packets although it should, or "". */
+    default String whyNoRelay() {
+        return "";
+    }
 }

@@ -5,6 +5,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
+import raft.harness.docker.engine.ServiceImages;
 import raft.harness.system.Deployment;
 
 import tools.jackson.databind.JsonNode;
@@ -372,9 +373,13 @@ final class ComposeFile {
      * @param copies folder for copies of mounted host files, so that services cannot change the
      *     originals
      */
-    String forRun(Deployment.Site site, Map<String, Deployment.Fitting> fittings, Path copies)
+    String forRun(
+            Deployment.Site site,
+            Map<String, Deployment.Fitting> fittings,
+            ServiceImages images,
+            Path copies)
             throws IOException {
-        ObjectNode file = forRun(site, copies);
+        ObjectNode file = forRun(site, images, copies);
         fittings.forEach(
                 (name, fitting) -> {
                     ObjectNode service = (ObjectNode) file.path("services").path(name);
@@ -397,8 +402,8 @@ final class ComposeFile {
     }
 
     /** Returns a file for containers that are only created. No service waits for another. */
-    String draft(Deployment.Site site, Path copies) throws IOException {
-        ObjectNode file = forRun(site, copies);
+    String draft(Deployment.Site site, ServiceImages images, Path copies) throws IOException {
+        ObjectNode file = forRun(site, images, copies);
         file.path("services").forEach(service -> ((ObjectNode) service).remove("depends_on"));
         return file.toPrettyString();
     }
@@ -408,7 +413,8 @@ final class ComposeFile {
         hosts.keySet().forEach(name -> Mounts.addVolume(service(name), path));
     }
 
-    private ObjectNode forRun(Deployment.Site site, Path copies) throws IOException {
+    private ObjectNode forRun(Deployment.Site site, ServiceImages images, Path copies)
+            throws IOException {
         ObjectNode file = tree.deepCopy();
         file.remove(List.of("name", "networks"));
         ObjectNode services = (ObjectNode) file.get("services");
@@ -424,10 +430,13 @@ final class ComposeFile {
             service.put("restart", "no");
             service.putObject("logging").put("driver", "json-file");
             add(service, "labels", site.labels());
-            // Compose names such an image after the run, so no later run can use it. The labels let
-            // the lab remove it.
+            if (images.built().containsKey(name)) {
+                service.put("image", images.built().get(name))
+                        .remove(List.of("build", "pull_policy"));
+            }
+            // Compose names such an image after the run. The labels let the lab remove it.
             if (!service.has("image") && service.get("build") instanceof ObjectNode build) {
-                add(build, "labels", site.labels());
+                add(build, "labels", images.labels(name, site.labels()));
             }
             if (service.get("deploy") instanceof ObjectNode deploy) {
                 deploy.remove("restart_policy");

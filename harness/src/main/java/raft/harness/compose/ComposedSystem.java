@@ -2,6 +2,7 @@ package raft.harness.compose;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.docker.engine.ServiceImages;
 import raft.harness.files.FileTools;
 import raft.harness.program.ClientSystem;
 import raft.harness.program.UserClient;
@@ -33,6 +34,7 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
     private final Compose compose;
 
     private final ComposeFile file;
+    private final ServiceImages images;
 
     private Path folder = Path.of("");
 
@@ -52,6 +54,15 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
         this.compose = Compose.find();
 
         this.file = ComposeFile.read(compose, source, services, port);
+        this.images = ServiceImages.NONE;
+    }
+
+    /** Creates one more cluster of the same services. */
+    public ComposedSystem(ComposedSystem same, UserClient user, ServiceImages images) {
+        super(same.name(), user);
+        this.compose = same.compose;
+        this.file = same.file;
+        this.images = images;
     }
 
     /**
@@ -112,7 +123,8 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
         try {
             compose(
                     site,
-                    Files.writeString(draft.resolve("compose.json"), file.draft(site, draft)),
+                    Files.writeString(
+                            draft.resolve("compose.json"), file.draft(site, images, draft)),
                     "--no-start");
         } finally {
             FileTools.deleteTree(draft);
@@ -132,7 +144,7 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
                 site,
                 Files.writeString(
                         folder.resolve("compose.json"),
-                        file.forRun(site, fittings, folder.resolve("mounts"))),
+                        file.forRun(site, fittings, images, folder.resolve("mounts"))),
                 "-d");
     }
 

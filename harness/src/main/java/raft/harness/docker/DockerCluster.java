@@ -57,9 +57,9 @@ public final class DockerCluster extends HostCluster {
         try {
             Cleaner.cleanStale(engine).forEach(report -> progress.accept(report.words()));
             Images.Ready images = Images.ensure(engine, options.system().image(), progress);
-            containers = new Containers(engine, options, equipment.needs(), images, runFolder);
+            containers = new Containers(engine, options, equipment, images, runFolder);
             try (var _ = new SlowStep("starting the containers", progress)) {
-                containers.start(equipment.eavesdropper());
+                containers.start();
             }
             DockerCluster cluster = new DockerCluster(containers, options, equipment, forwarding);
             cluster.awaitStart(progress);

@@ -44,4 +44,9 @@ final class PodHosts implements Hosts {
     public void close() {
         containers.close();
     }
+
+    @Override
+    public String whyNoRelay() {
+        return containers.whyNoRelay();
+    }
 }

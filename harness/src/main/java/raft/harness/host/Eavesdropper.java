@@ -10,6 +10,8 @@ import raft.harness.faults.FaultAction;
 import raft.harness.judge.Overheard;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 
@@ -34,9 +36,10 @@ public interface Eavesdropper extends AutoCloseable {
     /**
      * Like {@link #listen}, for nodes whose packets all pass through a program.
      *
-     * @param program docker/faults/relay.c
+     * @param output of docker/faults/relay.c
+     * @param input of the same program, which ends when this is closed
      */
-    default void carry(Map<String, String> addresses, Process program) {}
+    default void carry(Map<String, String> addresses, InputStream output, OutputStream input) {}
 
     /** Returns null unless {@link #carry} was called. */
     default @Nullable Carrier carrier() {

@@ -363,6 +363,21 @@ public abstract class HostCluster extends ObservedCluster implements Overheard.S
     }
 
     @Override
+    public String whyNotFast() {
+        return hosts.all().stream()
+                .map(host -> host.instruments().launcher())
+                .map(tool -> tool.value() == null ? tool.whyNot() : tool.get().whyNotFast())
+                .filter(why -> !why.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    @Override
+    public String whyNoRelay() {
+        return hosts.whyNoRelay();
+    }
+
+    @Override
     public List<String> hindrances() {
         Carrier carrier = eavesdropper.carrier();
         return carrier == null || carrier.problem().isEmpty()

@@ -35,6 +35,11 @@ public interface Hosts extends AutoCloseable {
         return "";
     }
 
+    /** Returns why the lab cannot carry the nodes' packets although it should, or "". */
+    default String whyNoRelay() {
+        return "";
+    }
+
     /** A network of the lab's own, in which the clients run. */
     record Outside(Shell shell, String address) {}
 

@@ -40,7 +40,9 @@ record OverheardNodes(Inspection asked, Eavesdropper eavesdropper, ScaledClock c
 
     /** The lab stamps sampled changes with the true time. */
     private List<Transition> inNodesTime(List<Transition> changes) {
-        return changes.stream().map(one -> one.at(clock.utcMillisAt(one.millis()))).toList();
+        return !asked.isSampled()
+                ? changes
+                : changes.stream().map(one -> one.at(clock.utcMillisAt(one.millis()))).toList();
     }
 
     @Override

@@ -108,11 +108,11 @@ public final class Launcher {
 
     /** Keeps the node's clocks in step with this one. Call it before the node starts. */
     public Launcher following(ScaledClock clock) {
-        clock.follow(this::sendSpeed);
+        clock.follow(now -> sendSpeed(folder, now));
         return this;
     }
 
-    private void sendSpeed(ScaledClock.Segment now) {
+    public static void sendSpeed(Folder folder, ScaledClock.Segment now) {
         try {
             folder.write("speed", now.speed() + " " + now.sinceNanos() + " " + now.leadNanos());
         } catch (IOException e) {

@@ -60,16 +60,6 @@ public final class LocalCluster extends HostCluster {
     }
 
     @Override
-    public String whyNotFast() {
-        return hosts.all().stream()
-                .map(host -> host.instruments().launcher())
-                .map(tool -> tool.value() == null ? tool.whyNot() : tool.get().whyNotFast())
-                .filter(why -> !why.isEmpty())
-                .findFirst()
-                .orElse("");
-    }
-
-    @Override
     public List<String> warnings() {
         return Stream.concat(
                         super.warnings().stream(),

@@ -226,7 +226,7 @@ public final class LocalHosts implements Hosts {
             eavesdropper.listen(
                     addresses, node -> named(node).openShell(), LocalDisk.TOOLS + "/tap");
         } else {
-            eavesdropper.carry(addresses, program);
+            eavesdropper.carry(addresses, program.getInputStream(), program.getOutputStream());
         }
         all.forEach(host -> host.process().start());
     }

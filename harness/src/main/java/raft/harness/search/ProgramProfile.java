@@ -33,6 +33,7 @@ final class ProgramProfile {
     private double bootSeconds;
     private double quickestStartSeconds = Double.MAX_VALUE;
     private boolean isRaft;
+    private String whyNoRelay = "";
     private boolean knowsLeader;
     private boolean hasThreeVoters;
     private boolean hasSynced;
@@ -70,7 +71,9 @@ final class ProgramProfile {
                                 : "; the clocks may run at up to "
                                         + measured.speedMax()
                                         + " times their speed"));
-        if (!isRaft) {
+        if (!whyNoRelay.isEmpty()) {
+            notices.accept("faults cannot aim at single messages, because " + whyNoRelay);
+        } else if (!isRaft) {
             notices.accept(
                     "the lab cannot read Raft in the nodes' messages, so it finds less; see"
                             + " docs/messages.md");
@@ -89,6 +92,7 @@ final class ProgramProfile {
             }
         }
         isRaft |= cluster.hearsRaft();
+        whyNoRelay = cluster.whyNoRelay();
         knowsLeader |= cluster.whyNoLeader().isEmpty();
     }
 

@@ -1,5 +1,7 @@
 package raft.harness.search;
 
+import com.google.common.collect.Sets;
+
 import org.jspecify.annotations.Nullable;
 
 import raft.checker.Budget;
@@ -13,6 +15,7 @@ import raft.harness.plan.Scenario;
 import raft.harness.plan.Settings;
 import raft.harness.program.ProgramFiles;
 import raft.harness.report.Results;
+import raft.harness.run.Parameters;
 import raft.harness.run.TestRun;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
@@ -22,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -36,6 +40,10 @@ public final class RealRunner implements Runner {
     private final String labVersion;
     private final Consumer<String> notices;
     private final ProgramProfile profile;
+    private final String searchId = Parameters.newRunId();
+
+    /** The search's own ID, and those of its runs. */
+    private final Set<String> ids = Sets.newConcurrentHashSet(List.of(searchId));
 
     /**
      * @param root the folder of all runs
@@ -64,10 +72,7 @@ public final class RealRunner implements Runner {
             Scenario first, EpisodeSource more, Conditions conditions, RunHandle handle)
             throws IOException, InterruptedException {
         Calibration known = profile.calibration();
-        Policy policy =
-                known == null
-                        ? subject.policy()
-                        : subject.policy().with(Policy.Trait.TESTS_CLIENT, false);
+        Policy policy = known == null ? policy() : policy().with(Policy.Trait.TESTS_CLIENT, false);
         List<String> members = Scenario.members(first.options());
         Settings settings =
                 Settings.of(
@@ -83,8 +88,9 @@ public final class RealRunner implements Runner {
         SubjectRun.Starter starter =
                 setup -> {
                     folders.add(setup.folder());
+                    ids.add(setup.runId());
                     try {
-                        return warm.start(subject, setup);
+                        return warm.start(subject, setup, searchId);
                     } catch (UnservedException e) {
                         unserved.add(e);
                         throw e;
@@ -116,6 +122,17 @@ public final class RealRunner implements Runner {
             FileTools.deleteTree(folder);
         }
         return null;
+    }
+
+    private Policy policy() {
+        return subject instanceof Programs
+                ? subject.policy()
+                : subject.policy().with(Policy.Trait.MEASURES_PACE, true);
+    }
+
+    @Override
+    public void cleanUp() {
+        subject.cleanUp(ids);
     }
 
     private static Asked asked(Scenario scenario, Conditions conditions, boolean fitsLoad) {

@@ -153,7 +153,7 @@ final class RunPool implements AutoCloseable {
 
     /** Aborts all runs, and waits a limited time for their results. */
     void abortAll() throws IOException, InterruptedException {
-        close();
+        running.forEach(job -> job.handle.abort());
         Deadline deadline = Deadline.after(ABORT_TIME);
         while (!running.isEmpty() && !deadline.hasPassed()) {
             if (observer.isStopped() && deadline.secondsLeft() > STOP_TIME.toSeconds()) {
@@ -180,5 +180,6 @@ final class RunPool implements AutoCloseable {
     @Override
     public void close() {
         running.forEach(job -> job.handle.abort());
+        runner.cleanUp();
     }
 }

@@ -56,4 +56,7 @@ public interface Runner {
     default double bootSeconds() {
         return startSeconds();
     }
+
+    /** Removes what its runs have shared, and the clusters that did not end in time. */
+    default void cleanUp() {}
 }

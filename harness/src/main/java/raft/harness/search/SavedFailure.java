@@ -11,7 +11,6 @@ import raft.harness.judge.SavedFinding;
 import raft.harness.plan.Load;
 import raft.harness.plan.PlanFile;
 import raft.harness.plan.Scenario;
-import raft.harness.plan.SimOptions;
 import raft.harness.report.ShortPath;
 import raft.harness.subject.Subject;
 
@@ -84,7 +83,8 @@ record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
                     if (all.size() == COUNT_MAX) {
                         return List.copyOf(all.values());
                     }
-                    List<Scenario> scenarios = read(search, failure.seed(), subject.isVirtual());
+                    List<Scenario> scenarios =
+                            read(search, failure.seed(), subject.isVirtual(), options);
                     scenarios.removeIf(one -> !fits(one, options, wanted, subject));
                     if (!scenarios.isEmpty()) {
                         all.putIfAbsent(
@@ -102,12 +102,13 @@ record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
         return List.copyOf(all.values());
     }
 
-    static List<Scenario> read(CampaignFolder search, long seed, boolean isVirtual)
+    static List<Scenario> read(
+            CampaignFolder search, long seed, boolean isVirtual, SearchOptions options)
             throws IOException {
         List<Scenario> all = new ArrayList<>();
         Path shrunk = isVirtual ? search.scenario(seed) : search.plan(seed);
         if (Files.isRegularFile(shrunk)) {
-            all.add(isVirtual ? ScenarioFile.read(shrunk) : ofPlan(shrunk, seed));
+            all.add(isVirtual ? ScenarioFile.read(shrunk) : ofPlan(shrunk, seed, options));
         }
         if (Files.isRegularFile(search.wholeScenario(seed))) {
             Scenario whole = ScenarioFile.read(search.wholeScenario(seed));
@@ -128,9 +129,9 @@ record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
                 whole.options().seed(), Scenario.members(whole.options()), plan, Load.USUAL);
     }
 
-    private static Scenario ofPlan(Path file, long seed) throws IOException {
+    private static Scenario ofPlan(Path file, long seed, SearchOptions options) throws IOException {
         int size = UserJson.read(file, "a fault plan").tree().at("/faults/0/order").size();
-        List<String> members = Scenario.members(SimOptions.defaults(seed, size));
+        List<String> members = options.members(size);
         return Scenario.ofRealNodes(seed, members, PlanFile.read(file, members), Load.USUAL);
     }
 
@@ -145,7 +146,7 @@ record SavedFailure(CampaignFolder.Failure failure, List<Scenario> scenarios) {
                 options.allowed(
                         subject.isVirtual() ? Set.of(FaultKind.values()) : Search.faults(subject));
         return (options.nodes == 0 ? size >= 1 && size <= Search.NODES_MAX : size == options.nodes)
-                && saved.options().names().isEmpty()
+                && Scenario.members(saved.options()).equals(options.members(size))
                 && saved.plan().isPaced() != subject.isVirtual()
                 && saved.runNanos() / 1e9
                         <= Math.max(VirtualLoop.FULL_SECONDS, wanted.workSeconds())

@@ -2,6 +2,8 @@ package raft.harness.search;
 
 import com.google.common.collect.Sets;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.bin.ProgramRuns;
 import raft.harness.coverage.Coverage;
 import raft.harness.faults.FaultChoice;
@@ -15,9 +17,11 @@ import raft.harness.program.ProcessGuard;
 import raft.harness.subject.Choice;
 import raft.harness.subject.Programs;
 import raft.harness.subject.Subject;
+import raft.harness.subject.Subjects;
 import raft.harness.workload.Workloads;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -57,6 +61,9 @@ public final class Search {
         if (options.nodes < 0 || options.nodes > NODES_MAX) {
             return "--nodes must be between 1 and 9, got " + options.nodes;
         }
+        if (options.nodes > 0 && !subject.nodes().isEmpty()) {
+            return Subjects.FIXED_NODES;
+        }
         try {
             if (options.faults != null && options.allowed(faults(subject)).isEmpty()) {
                 return "the search can use none of the faults '%s' on these nodes; choose others with --faults, or use 'raft test'"
@@ -85,12 +92,14 @@ public final class Search {
     }
 
     /**
-     * @param subject prepared, and either simulated or one that {@link Subject#offersSearch}
+     * @param subject prepared
      * @throws IOException with one sentence for the user, also if the nodes do not start
      */
     public static SearchResult run(Subject subject, SearchOptions options, SearchListener listener)
             throws IOException, InterruptedException {
         options.waived = subject.policy().waived(options.waived);
+        options.names = subject.nodes();
+        options.nodes = options.names.isEmpty() ? options.nodes : options.names.size();
         CampaignFolder.Parameters parameters = parameters(subject, options);
         tellUnusedFaults(subject, options, listener);
         List<SavedFailure> saved =
@@ -182,10 +191,23 @@ public final class Search {
                 choice.bug(),
                 options.workload,
                 choice.bin(),
-                choice.run() == null ? null : Integer.toHexString(choice.run().hashCode()),
+                digest(subject),
                 options.faults,
                 options.shard,
                 options.labCommit,
                 Runtime.version().toString());
+    }
+
+    /** Tells real nodes apart. It is equal for the shards of one command on different machines. */
+    private static @Nullable String digest(Subject subject) {
+        Choice choice = subject.choice();
+        if (subject.isVirtual() || choice.bin() != null) {
+            return null;
+        }
+        Path file = choice.compose() == null ? null : choice.compose().getFileName();
+        String words =
+                Objects.requireNonNullElse(
+                        choice.run(), file + " " + subject.nodes() + " " + choice.variantWords());
+        return Integer.toHexString(words.hashCode());
     }
 }

@@ -7,10 +7,13 @@ import org.jspecify.annotations.Nullable;
 import raft.harness.faults.FaultChoice;
 import raft.harness.faults.FaultKind;
 import raft.harness.faults.Promise;
+import raft.harness.plan.Scenario;
+import raft.harness.plan.SimOptions;
 import raft.harness.shards.Shard;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -23,6 +26,10 @@ public final class SearchOptions {
     public final Path root;
 
     public int nodes;
+
+    /** The names of the nodes, if the subject fixes them. */
+    List<String> names = List.of();
+
     public @Nullable String workload;
 
     /** How long the clients of a storm send requests, in the nodes' time. */
@@ -59,6 +66,10 @@ public final class SearchOptions {
 
     public SearchOptions(Path root) {
         this.root = root;
+    }
+
+    List<String> members(int size) {
+        return names.isEmpty() ? Scenario.members(SimOptions.defaults(1, size)) : names;
     }
 
     /** Without a limit, a search also ends when it has found enough. */

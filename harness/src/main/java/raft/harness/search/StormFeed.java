@@ -8,7 +8,6 @@ import raft.harness.faults.FaultPlan;
 import raft.harness.faults.Promise;
 import raft.harness.plan.Load;
 import raft.harness.plan.Scenario;
-import raft.harness.plan.SimOptions;
 import raft.harness.plan.episodes.ClusterCapabilities;
 import raft.harness.plan.episodes.Episodes;
 import raft.harness.plan.episodes.OutlineAgenda;
@@ -111,8 +110,7 @@ final class StormFeed implements Runner.EpisodeSource {
                         CLIENTS,
                         Load.USUAL.timeout());
         FaultPlan plan = new FaultPlan(List.of(), true, FaultPlan.USUAL_ELECTION_MILLIS);
-        return Scenario.ofRealNodes(
-                        seed, Scenario.members(SimOptions.defaults(seed, size)), plan, load)
+        return Scenario.ofRealNodes(seed, options.members(size), plan, load)
                 .lasting(STORM_TIME_MAX.toNanos());
     }
 

@@ -208,11 +208,6 @@ final class Command implements Subject {
     }
 
     @Override
-    public boolean offersSearch() {
-        return choice.image() == null;
-    }
-
-    @Override
     public String whyNot(String workload) {
         return Subjects.whyNoClient(workload);
     }
@@ -253,7 +248,7 @@ final class Command implements Subject {
             return DockerCluster.start(
                     DockerOptions.ofSystem(setup.runId(), nodes.size(), services)
                             .withStartupTimeout(startupMillis),
-                    Wiretaps.equipment(choice, setup, user, workingFolder, ScaledClock.TRUE),
+                    Wiretaps.equipment(choice, setup, user, workingFolder),
                     mode,
                     setup.folder(),
                     setup.progress());
@@ -281,7 +276,7 @@ final class Command implements Subject {
                     new ClientSystem(system(), user),
                     mode,
                     startupMillis,
-                    Wiretaps.equipment(choice, setup, user, workingFolder, clock),
+                    Wiretaps.equipment(choice, setup, user, workingFolder),
                     setup.progress());
         } catch (IOException | RuntimeException e) {
             hosts.close();

@@ -1,13 +1,17 @@
 package raft.harness.subject;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.cluster.Cluster;
-import raft.harness.cluster.ScaledClock;
 import raft.harness.compose.ComposedSystem;
 import raft.harness.docker.DockerCluster;
 import raft.harness.docker.engine.RunningCluster;
+import raft.harness.docker.engine.ServiceImages;
 import raft.harness.files.ShellWords;
 import raft.harness.follow.FollowedCluster;
 import raft.harness.plan.Policy;
+import raft.harness.program.ClientCompiler;
+import raft.harness.program.Program;
 import raft.harness.program.UserClient;
 
 import java.io.IOException;
@@ -19,7 +23,8 @@ import java.util.Objects;
 /** The services of a Compose file, with the user's client program. */
 final class Composed extends InContainers {
     private final Path file;
-    private final UserClient user;
+    private final Program client;
+    private @Nullable Program compiledClient;
     private final ComposedSystem services;
 
     Composed(Choice choice, Path file, Installation lab) throws IOException {
@@ -29,9 +34,8 @@ final class Composed extends InContainers {
         if (port != null && !port.matches("[0-9]{1,9}")) {
             throw new IOException("with --compose, --port takes a number, not '" + port + "'");
         }
-        this.user =
-                new UserClient(
-                        choice.client().find("--compose", lab), choice.client().leader(), false);
+        this.client = choice.client().find("--compose", lab);
+        UserClient user = new UserClient(client, choice.client().leader(), false);
         this.services =
                 new ComposedSystem(
                         file, choice.services(), port == null ? null : Integer.valueOf(port), user);
@@ -62,15 +66,25 @@ final class Composed extends InContainers {
 
     @Override
     public Cluster start(Setup setup) throws IOException {
-        services.record(setup.folder(), setup.functions(), setup.progress());
+        UserClient user = new UserClient(compiledClient(), choice().client().leader(), false);
+        ComposedSystem cluster =
+                new ComposedSystem(services, user, ServiceImages.of(setup.searchId()));
+        cluster.record(setup.folder(), setup.functions(), setup.progress());
         Path project = Objects.requireNonNull(file.toAbsolutePath().getParent());
         user.shareSecrets(setup.secrets());
         return DockerCluster.start(
-                options(services, setup),
-                Wiretaps.equipment(choice(), setup, user, project, ScaledClock.TRUE),
+                options(cluster, setup),
+                Wiretaps.equipment(choice(), setup, user, project),
                 null,
                 setup.folder(),
                 setup.progress());
+    }
+
+    private synchronized Program compiledClient() throws IOException {
+        if (compiledClient == null) {
+            compiledClient = ClientCompiler.compiled(client);
+        }
+        return compiledClient;
     }
 
     @Override

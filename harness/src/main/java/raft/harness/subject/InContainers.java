@@ -37,7 +37,8 @@ abstract sealed class InContainers implements Subject permits OwnNode, Image, St
         return DockerOptions.ofSystem(setup.runId(), setup.members().size(), system)
                 .withEnvironment(setup.environment())
                 .withEnvironment(choice.nodes().environment())
-                .withStartupTimeout(choice.nodes().startupMillis())
+                .withStartupTimeout(
+                        Math.min(setup.startupMillisMax(), choice.nodes().startupMillis()))
                 .withSpares(setup.spareCount())
                 .withSmallVolumes(diskBytes == null ? 0 : diskBytes);
     }
@@ -48,6 +49,10 @@ abstract sealed class InContainers implements Subject permits OwnNode, Image, St
 
     final Cluster start(DockerOptions options, Setup setup) throws IOException {
         return DockerCluster.start(
-                options, choice.nodes().equipment(setup), null, setup.folder(), setup.progress());
+                options,
+                Wiretaps.equipment(choice, setup, options.system()),
+                null,
+                setup.folder(),
+                setup.progress());
     }
 }

@@ -107,11 +107,6 @@ public final class Programs implements Subject {
     }
 
     @Override
-    public boolean offersSearch() {
-        return true;
-    }
-
-    @Override
     public NodeCode code() {
         return runs().code();
     }

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
  * @param environment more variables for nodes in containers
  * @param folder the run's folder
  * @param progress receives sentences for the user
- * @param clock only nodes of this machine can follow an adjustable one
- * @param startupMillisMax shortens the true time that such nodes get for a start
+ * @param startupMillisMax shortens the true time that real nodes get for a start
  * @param secrets the start adds those that it learns; the caller scrubs the folder at the end
+ * @param searchId equal for all clusters of one search, and otherwise ""
  */
 public record Setup(
         String runId,
@@ -38,9 +38,11 @@ public record Setup(
         Consumer<String> progress,
         ScaledClock clock,
         long startupMillisMax,
-        Secrets secrets) {
+        Secrets secrets,
+        String searchId) {
     /** Returns this set-up for a cluster of a search. */
-    public Setup with(Needs otherNeeds, ScaledClock otherClock, long otherStartupMillis) {
+    public Setup with(
+            Needs otherNeeds, ScaledClock otherClock, long otherStartupMillis, String search) {
         return new Setup(
                 runId,
                 members,
@@ -54,6 +56,7 @@ public record Setup(
                 progress,
                 otherClock,
                 otherStartupMillis,
-                secrets);
+                secrets,
+                search);
     }
 }

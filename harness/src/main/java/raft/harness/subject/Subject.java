@@ -1,6 +1,7 @@
 package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.docker.engine.Cleaner;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.follow.FollowedCluster;
@@ -9,6 +10,7 @@ import raft.harness.sim.NodeCode;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -76,11 +78,11 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
         return false;
     }
 
-    /**
-     * Returns whether it is a program of the user that the lab can search, in either kind of time.
-     */
-    default boolean offersSearch() {
-        return false;
+    /** Removes what runs and searches with these IDs have left outside their folders. */
+    default void cleanUp(Collection<String> ids) {
+        if (kind().equals("docker")) {
+            Cleaner.removeRuns(ids);
+        }
     }
 
     /**

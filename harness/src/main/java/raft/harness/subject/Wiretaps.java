@@ -1,18 +1,22 @@
 package raft.harness.subject;
 
-import raft.harness.cluster.ScaledClock;
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.decode.Decoders;
+import raft.harness.decode.PrivateEncoding;
 import raft.harness.host.Eavesdropper;
 import raft.harness.host.Equipment;
 import raft.harness.messages.Names;
 import raft.harness.program.UserClient;
+import raft.harness.system.SystemUnderTest;
 import raft.harness.wire.Wiretap;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
-/** Equips the nodes of a user's project so that the lab reads their messages. */
+/** Equips nodes so that the lab reads their messages. */
 final class Wiretaps {
     /** A benchmark sets this system property to "off". */
     private static final String SWITCH = "raft.capture";
@@ -22,20 +26,38 @@ final class Wiretaps {
     /**
      * @param project the folder with the project's names and .proto files
      */
-    static Equipment equipment(
-            Choice choice, Setup setup, UserClient user, Path project, ScaledClock clock)
+    static Equipment equipment(Choice choice, Setup setup, UserClient user, Path project)
             throws IOException {
-        Equipment plain = choice.nodes().equipment(setup);
-        if (System.getProperty(SWITCH, "").equals("off")) {
-            return plain.with(Eavesdropper.NONE, clock);
-        }
-        return plain.with(
-                new Wiretap(
-                        Names.find(List.of(project)),
-                        new Decoders(List.of(project), user.decoder(), setup.secrets().tokens()),
-                        setup.folder(),
-                        user::isToldRoles,
-                        clock),
-                clock);
+        return equipment(choice, setup, List.of(project), user.decoder(), user::isToldRoles);
+    }
+
+    /**
+     * For a system with a driver. A test reads its messages only if the driver says that it is a
+     * Raft.
+     */
+    static Equipment equipment(Choice choice, Setup setup, SystemUnderTest system)
+            throws IOException {
+        return setup.needs().relay() || system.reportsRaftState()
+                ? equipment(choice, setup, List.of(), null, () -> system.whyNoLeader().isEmpty())
+                : choice.nodes().equipment(setup);
+    }
+
+    private static Equipment equipment(
+            Choice choice,
+            Setup setup,
+            List<Path> projects,
+            @Nullable PrivateEncoding own,
+            BooleanSupplier isToldRoles)
+            throws IOException {
+        Eavesdropper wiretap =
+                System.getProperty(SWITCH, "").equals("off")
+                        ? Eavesdropper.NONE
+                        : new Wiretap(
+                                Names.find(projects),
+                                new Decoders(projects, own, setup.secrets().tokens()),
+                                setup.folder(),
+                                isToldRoles,
+                                setup.clock());
+        return choice.nodes().equipment(setup).with(wiretap, setup.clock());
     }
 }

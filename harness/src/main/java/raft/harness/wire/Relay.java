@@ -69,13 +69,13 @@ final class Relay implements Source, Carrier {
      * @param nodes by their addresses
      */
     Relay(
-            Process program,
+            RelayPipes pipes,
             Map<Integer, ObservedNode> nodes,
             Network network,
             Transcript transcript,
             RaftMessages messages,
             ScaledClock clock) {
-        this.pipes = new RelayPipes(program);
+        this.pipes = pipes;
         this.nodes = nodes;
         this.network = network;
         this.transcript = transcript;

@@ -4,6 +4,8 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -20,10 +22,9 @@ final class RelayPipes implements AutoCloseable {
     private final DataInputStream input;
     private final DataOutputStream output;
 
-    RelayPipes(Process relay) {
-        this.input =
-                new DataInputStream(new BufferedInputStream(relay.getInputStream(), BUFFER_BYTES));
-        this.output = new DataOutputStream(relay.getOutputStream());
+    RelayPipes(InputStream fromRelay, OutputStream toRelay) {
+        this.input = new DataInputStream(new BufferedInputStream(fromRelay, BUFFER_BYTES));
+        this.output = new DataOutputStream(toRelay);
     }
 
     static int receiver(byte[] frame) {

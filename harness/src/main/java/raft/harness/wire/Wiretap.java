@@ -19,6 +19,8 @@ import raft.harness.messages.ObservedNode;
 import raft.harness.messages.RaftMessages;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,13 +84,20 @@ public final class Wiretap implements Eavesdropper {
     }
 
     @Override
-    public void carry(Map<String, String> addresses, Process program) {
+    public void carry(Map<String, String> addresses, InputStream output, OutputStream input) {
         meet(addresses);
         Map<Integer, ObservedNode> byAddress = new HashMap<>();
         nodes.forEach(
                 (name, node) ->
                         byAddress.put(Packet.address(addresses.getOrDefault(name, "")), node));
-        Relay relay = new Relay(program, byAddress, network, transcript, messages, clock);
+        Relay relay =
+                new Relay(
+                        new RelayPipes(output, input),
+                        byAddress,
+                        network,
+                        transcript,
+                        messages,
+                        clock);
         source = relay;
         relay.start();
         relay.catchUp();

@@ -317,7 +317,8 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                                 line -> told.accept(secrets.mask(line)),
                                 ScaledClock.TRUE,
                                 Long.MAX_VALUE,
-                                secrets));
+                                secrets,
+                                ""));
         return _ -> started;
     }
 

@@ -77,6 +77,11 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
         default boolean takes(String option) {
             return true;
         }
+
+        /** Returns false for an option that shows that the file is about other nodes. */
+        default boolean knows(String option) {
+            return true;
+        }
     }
 
     /** The file and line of each option that the command took, by the option's long name. */
@@ -110,11 +115,11 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
         List<String> ignored = new ArrayList<>();
         for (WrittenOption option : options(file, spec)) {
             String name = option.name().text();
-            if (name.equals("--image") && spec.findOption("--node-image") != null) {
+            if (name.equals("--image") && knows(spec, "--node-image")) {
                 name = "--node-image";
             }
             OptionSpec known = spec.findOption(name);
-            if (known == null && NAMING.contains(name)) {
+            if (NAMING.contains(name) && !knows(spec, name)) {
                 places.clear();
                 return false;
             }
@@ -137,6 +142,11 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
             user.tookOptions(shown(file) + ": " + summary(words, ignored));
         }
         return false;
+    }
+
+    private static boolean knows(CommandSpec spec, String option) {
+        return spec.findOption(option) != null
+                && (!(spec.userObject() instanceof User user) || user.knows(option));
     }
 
     private static String summary(List<String> taken, List<String> ignored) {
@@ -262,7 +272,7 @@ public final class ProjectFile implements IParameterPreprocessor, InSession {
     private static boolean isComplete(Set<String> given, CommandSpec spec) {
         Set<String> naming = new HashSet<>(NAMING);
         naming.addAll(List.of("--help", "--merge", "sim", "docker"));
-        if (given.contains("--on") || spec.findOption("--system") == null) {
+        if (given.contains("--on") || !knows(spec, "--system")) {
             naming.remove("--image"); // It names the lab's own image.
         }
         return !Collections.disjoint(given, naming);

@@ -98,19 +98,7 @@ public class RunOptions {
                             + " much a node may write")
     @Nullable Long diskBytes;
 
-    /** Returns whether any of these options is given. */
-    public final boolean isGiven() {
-        return run != null
-                || workingFolder != null
-                || diskBytes != null
-                || !client.choice().words().isEmpty()
-                || !nodes().words().isEmpty();
-    }
-
-    /**
-     * Returns the choice of {@code --run}, in a command that has these options beside {@code --bin}
-     * and {@code --bug}.
-     */
+    /** Returns the choice of these options, with a program or a planted bug. */
     public final Choice choice(@Nullable String bin, @Nullable String bug) {
         return new Choice(
                 bin,

@@ -151,7 +151,7 @@ final class MatrixOptions {
 
     /** The user's program shows its bugs sooner in many short runs than in a matrix of faults. */
     private boolean searches(Subject subject) {
-        return subject.offersSearch() && !isGiven("--faults");
+        return !isGiven("--faults");
     }
 
     /**

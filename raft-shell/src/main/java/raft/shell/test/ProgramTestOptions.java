@@ -33,20 +33,14 @@ final class ProgramTestOptions {
             paramLabel = "DURATION",
             converter = DurationOption.class,
             description =
-                    "with --bin or --run: first search as 'raft search' does for this long, and"
+                    "first search as 'raft search' does for this long, and"
                             + " show a run that fails")
     @Nullable Duration search;
 
-    /**
-     * Returns what is wrong with the options, or "".
-     *
-     * @param canSearch whether the subject is a program, or a command on this machine
-     */
-    String problem(boolean hasProgram, boolean canSearch) {
-        if (search != null
-                && (!canSearch || search.isZero() || replay != null || chapter != null)) {
-            return "--search needs --bin or --run and a time above 0, and cannot be used with"
-                    + " --image, --replay or --chapter";
+    /** Returns what is wrong with the options, or "". */
+    String problem(boolean hasProgram) {
+        if (search != null && (search.isZero() || replay != null || chapter != null)) {
+            return "--search needs a time above 0, and cannot be used with --replay or --chapter";
         }
         if (!hasProgram) {
             return !maelstrom.arguments.isEmpty()

@@ -15,11 +15,18 @@ import raft.shell.subject.ProjectFile;
             "  ./raft search --budget 10m",
             "  ./raft search --bin ./my-node",
             "  ./raft search --run './my-node {index}' --port '800{index}' --client c.py",
+            "  ./raft search --compose compose.yml --client client.py",
+            "  ./raft search --system etcd",
             "  ./raft search --count 1000000 --on swarm     all machines of a Docker Swarm"
         })
 public final class SearchCommand extends SimRunCommand {
     @Override
     public boolean takes(String option) {
+        return true;
+    }
+
+    @Override
+    public boolean knows(String option) {
         return true;
     }
 }

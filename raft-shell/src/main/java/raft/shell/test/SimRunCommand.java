@@ -17,8 +17,10 @@ import raft.harness.search.Search;
 import raft.harness.search.SearchOptions;
 import raft.harness.search.SearchResult;
 import raft.harness.shards.ShardFolders;
+import raft.harness.subject.Choice;
 import raft.harness.subject.Subject;
 import raft.shell.command.Candidates;
+import raft.shell.command.ClusterKind;
 import raft.shell.command.ExitStatus;
 import raft.shell.command.Home;
 import raft.shell.command.InSession;
@@ -26,13 +28,13 @@ import raft.shell.command.SecondsOption;
 import raft.shell.live.Session;
 import raft.shell.subject.ProgramOptions;
 import raft.shell.subject.ProjectFile;
-import raft.shell.subject.RunOptions;
 import raft.shell.subject.SubjectOptions;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
@@ -96,19 +98,22 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
     @Nullable String faults;
 
     @Option(
-            names = "--bug",
-            paramLabel = "ID",
-            completionCandidates = Candidates.Bugs.class,
-            description =
-                    "our node with a planted bug: an id such as L1, or a JSON file with your own"
-                            + " bug (docs/runs.md)")
-    @Nullable String bug;
+            names = "--cluster",
+            paramLabel = "docker|sim",
+            description = "where our own node runs (default: sim)")
+    @Nullable ClusterKind cluster;
+
+    @Option(
+            names = "--node-image",
+            paramLabel = "IMAGE",
+            description = "your node as a container image; without --on, --image means the same")
+    @Nullable String nodeImage;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "0",
-            description = "with --bin or --run: cluster size (default: each seed chooses)")
+            description = "cluster size (default: the search chooses)")
     int nodes;
 
     @Option(
@@ -125,13 +130,11 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
             description = "where to save failures (default: histories)")
     @Nullable Path store;
 
-    @Mixin RunOptions sockets = new RunOptions();
+    @Mixin SubjectOptions tested = new SubjectOptions();
 
     @Mixin WaiveOption waive = new WaiveOption();
 
     @Mixin ShardOptions shards = new ShardOptions();
-
-    @Mixin ProgramOptions programs = new ProgramOptions();
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -157,33 +160,34 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         return !option.equals("--faults");
     }
 
+    /** In a project of containers, {@code sim run} still simulates our own node. */
+    @Override
+    public boolean knows(String option) {
+        return !Set.of("--node-image", "--system", "--compose", "--cluster", "--tls")
+                .contains(option);
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         CommandLine command = spec.commandLine();
         if (!fromFile.isEmpty()) {
             SimOutput.print(command.getErr(), fromFile);
         }
-        validate();
+        Choice choice = choice();
+        validate(choice);
         Path root = store == null ? Home.histories(session) : store;
-        Subject run =
-                sockets.isGiven()
-                        ? SubjectOptions.subject(sockets.choice(programs.given(), bug))
-                        : null;
         if (!shards.isLocal()) {
-            shards.needsOwnImage = run != null;
+            // The program of --bin may exist only in the shards' image.
+            if (choice.bin() == null && !shards.isMerge()) {
+                Subject elsewhere = SubjectOptions.subject(choice);
+                shards.needsOwnImage = elsewhere.needsUserFiles();
+                shards.withEngine = elsewhere.kind().equals("docker");
+            }
             return shards.collect(root, List.of(), parts -> merge(root, parts));
         }
-        Subject subject =
-                run != null
-                        ? run
-                        : programs.isGiven()
-                                ? programs.prepared(bug)
-                                : SubjectOptions.subject(
-                                        sockets.choice(null, bug).withCluster("sim"));
+        Subject subject = SubjectOptions.subject(choice);
+        subject.prepare(choice.bin() == null ? List.of("n1") : List.of("n1", "n2", "n3"));
         SearchOptions options = options(subject, root);
-        if (run != null) {
-            run.prepare(List.of("n1"));
-        }
         try (Stopping stop =
                 subject.isVirtual()
                         ? Stopping.bySignal(command.getErr())
@@ -196,8 +200,19 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
         }
     }
 
-    private void validate() {
-        boolean isOfUser = programs.isGiven() || sockets.isGiven();
+    private Choice choice() {
+        Choice choice = tested.choice(nodeImage, cluster, List.of());
+        if (nodeImage == null
+                && shards.isLocal()
+                && choice.bin() == null
+                && (choice.run() != null || knows("--node-image"))) {
+            choice = tested.choice(shards.image, cluster, List.of());
+        }
+        return choice.leavesClusterOpen() ? choice.withCluster("sim") : choice;
+    }
+
+    private void validate(Choice choice) {
+        boolean isOfUser = !"sim".equals(choice.cluster());
         require(
                 (count == null || count >= 1) && jobs >= 1 && jobs <= 256,
                 "--count and --jobs must be at least 1, --jobs at most 256");
@@ -206,20 +221,19 @@ public class SimRunCommand implements Callable<Integer>, InSession, ProjectFile.
                 seconds >= secondsMin && seconds <= 3600,
                 "--time-limit must be between " + secondsMin + "s and 3600s");
         SimArguments.checkWorkload(
-                spec, programs.isGiven() ? programs.workload(workload) : workload, isOfUser);
+                spec,
+                choice.bin() != null ? new ProgramOptions().workload(workload) : workload,
+                isOfUser);
         require(
                 nodes == 0 || isOfUser,
-                "--nodes needs --bin or --run; for our own node, each seed chooses the size");
+                "in the simulation of our own node, each seed chooses the size; leave --nodes out,"
+                        + " or add --cluster docker");
     }
 
     private SearchOptions options(Subject subject, Path root) {
         require(
-                subject.isVirtual() ? waive.waived().isEmpty() : subject.offersSearch(),
-                "these options need --run, or --bin with a program in real time");
-        require(
-                subject.isVirtual() || shards.image == null,
-                "fast clocks need nodes on this machine; leave --image out, or use './raft test"
-                        + " --test-count'");
+                !subject.isVirtual() || waive.waived().isEmpty(),
+                "--waive needs nodes in real time; leave it out");
         SearchOptions options = SearchConsole.options(subject, root);
         options.nodes = nodes;
         options.workload = workload == null ? null : ProgramOptions.ownName(workload);

@@ -255,8 +255,7 @@ public final class TestCommand
         if (against != null) {
             var _ = Subjects.of(choice.against(against), LabFiles.HERE);
         }
-        String problem =
-                programs.problem(request.program() != null, request.subject().offersSearch());
+        String problem = programs.problem(request.program() != null);
         require(problem.isEmpty(), problem);
         String refusal = request.subject().whyNot(request.asked().workload());
         if (request.program() != null && !refusal.isEmpty()) {
@@ -315,6 +314,9 @@ public final class TestCommand
             return request;
         }
         Subject subject = request.subject();
+        require(
+                !(subject.choice().isOwnNode() && subject.isVirtual()),
+                "to search the simulation of our own node, use 'raft search'");
         subject.prepare(request.members());
         SearchOptions options = SearchConsole.options(subject, root());
         String workload = request.asked().workload();

@@ -123,7 +123,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
                 out.println(more);
             }
             Subject subject = test.request.subject();
-            if (subject.offersSearch()
+            if (!subject.choice().isOwnNode()
                     && !subject.isVirtual()
                     && subject.choice().binArguments().isEmpty()
                     && isLastTest
@@ -223,7 +223,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
     private static String searchCommand(Subject subject, Settings settings) {
         List<String> words = new ArrayList<>(subject.arguments());
         int count = settings.members().size();
-        ShellWords.add(words, "--nodes", count == 5 ? null : count);
+        ShellWords.add(words, "--nodes", count == 5 || !subject.nodes().isEmpty() ? null : count);
         ShellWords.add(
                 words,
                 "--waive",

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,20 @@ public final class Cleaner {
     /** Removes all objects of one run. */
     public static List<Report> removeRun(Engine engine, String run) {
         return remove(engine, labels -> labels != null && run.equals(labels.get(Owner.RUN)));
+    }
+
+    /** Removes all objects of some runs, if the engine answers. */
+    public static void removeRuns(Collection<String> runs) {
+        try (Engine engine = Engine.connect()) {
+            var _ =
+                    remove(
+                            engine,
+                            labels ->
+                                    labels != null
+                                            && runs.contains(labels.getOrDefault(Owner.RUN, "")));
+        } catch (EngineException | RuntimeException e) {
+            // The next run removes what a dead process has left.
+        }
     }
 
     /** Removes the objects of all runs, even of those that are still in progress. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.Needs;
 import raft.harness.host.Eavesdropper;
+import raft.harness.host.Equipment;
 import raft.harness.host.Instruments;
 import raft.harness.host.Tool;
 import raft.harness.system.Deployment;
@@ -119,11 +120,14 @@ public final class Containers implements AutoCloseable {
     private final SortedMap<String, Pod> pods = new TreeMap<>();
 
     private final Fittings fittings;
+    private final Equipment equipment;
+    private @Nullable RelayContainer relay;
+    private String whyNoRelay = "";
 
     public Containers(
             Engine engine,
             DockerOptions options,
-            Needs needs,
+            Equipment equipment,
             Images.Ready images,
             Path runFolder) {
         this.engine = engine;
@@ -132,16 +136,22 @@ public final class Containers implements AutoCloseable {
         this.runFolder = runFolder;
         this.labels = new LinkedHashMap<>(Owner.here(options.runId()).labels());
         labels.put(RunningCluster.RECORD, runFolder.toAbsolutePath().toString());
+        this.equipment = equipment;
+        Needs needs = equipment.needs();
         this.fittings =
                 new Fittings(
-                        engine, images.net(), isControlled() ? needs.onlyClocks() : needs, labels);
+                        engine,
+                        images.net(),
+                        isControlled() ? needs.onlyClocks() : needs,
+                        equipment.clock(),
+                        labels);
     }
 
     /**
      * Creates the network and the pods. The nodes' processes are then running, but may not answer
      * yet.
      */
-    public void start(Eavesdropper eavesdropper) throws EngineException {
+    public void start() throws IOException {
 
         String subnet = createNetwork();
         List<String> nodes = new ArrayList<>(options.members());
@@ -155,8 +165,8 @@ public final class Containers implements AutoCloseable {
         }
         Map<String, PodShell> shells = onEach(this::startNet);
         routes.putAll(onEach(node -> route(node, Objects.requireNonNull(shells.get(node)))));
-        eavesdropper.listen(
-                addresses, node -> new PodShell(engine, name(net(node))), "/opt/faults/lib/tap");
+        listen(subnet, shells);
+        fittings.setClocks(shells.values(), workers);
         Deployment deployment = options.deployment();
         if (deployment != null) {
             try {
@@ -182,6 +192,37 @@ public final class Containers implements AutoCloseable {
             }
         }
         pods.putAll(onEach(node -> startNode(node, Objects.requireNonNull(shells.get(node)))));
+    }
+
+    private boolean needsRelay() {
+        return equipment.needs().relay() && !equipment.eavesdropper().equals(Eavesdropper.NONE);
+    }
+
+    private void listen(String subnet, Map<String, PodShell> shells) throws IOException {
+        if (needsRelay()) {
+            CreateContainerCmd container =
+                    engine.commands()
+                            .createContainerCmd(images.net())
+                            .withName(name("net.relay"))
+                            .withLabels(labels)
+                            .withIpv4Address(Subnets.address(subnet, FIRST_ADDRESS - 1));
+            relay = new RelayContainer(engine, container, name("net"));
+            whyNoRelay = relay.whyNot();
+            if (whyNoRelay.isEmpty()) {
+                relay.carry(addresses, shells, equipment.eavesdropper());
+                return;
+            }
+        }
+        equipment
+                .eavesdropper()
+                .listen(
+                        addresses,
+                        node -> new PodShell(engine, name(net(node))),
+                        "/opt/faults/lib/tap");
+    }
+
+    public String whyNoRelay() {
+        return whyNoRelay;
     }
 
     /** Runs the work for all nodes in parallel, and waits for all results. */
@@ -233,9 +274,13 @@ public final class Containers implements AutoCloseable {
 
     /**
      * Creates the network with both IPv4 and IPv6, or with IPv4 alone if the engine or the kernel
-     * lacks IPv6.
+     * lacks IPv6. A relay carries only IPv4.
      */
     private void createNetwork(String subnet) {
+        if (needsRelay()) {
+            createNetwork(new Network.Ipam.Config().withSubnet(subnet));
+            return;
+        }
         try {
             createNetwork(
                     new Network.Ipam.Config().withSubnet(subnet),
@@ -255,6 +300,7 @@ public final class Containers implements AutoCloseable {
                 .withName(name("net"))
                 .withDriver("bridge")
                 .withCheckDuplicate(true)
+                .withOptions(needsRelay() ? RelayContainer.NETWORK_OPTIONS : Map.of())
                 .withEnableIpv6(subnets.length > 1)
                 .withLabels(labels)
                 .withIpam(new Network.Ipam().withConfig(subnets))
@@ -321,7 +367,8 @@ public final class Containers implements AutoCloseable {
                     new NodeLog(
                             engine,
                             process,
-                            runFolder.resolve("nodes").resolve(node).resolve("node.log"));
+                            runFolder.resolve("nodes").resolve(node).resolve("node.log"),
+                            equipment.clock());
             if (deployment == null) {
                 engine.commands().startContainerCmd(process).exec();
             }
@@ -626,6 +673,9 @@ public final class Containers implements AutoCloseable {
         }
         CompletableFuture.allOf(ending.toArray(CompletableFuture[]::new)).join();
         fittings.close();
+        if (relay != null) {
+            relay.close();
+        }
         List<Cleaner.Report> removed = Cleaner.removeRun(engine, options.runId());
         assert removed != null;
         workers.shutdownNow();

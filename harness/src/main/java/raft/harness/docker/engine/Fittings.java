@@ -1,38 +1,46 @@
 package raft.harness.docker.engine;
 
+import raft.harness.cluster.ScaledClock;
 import raft.harness.faults.Needs;
 import raft.harness.host.Shell;
 import raft.harness.host.Tool;
 import raft.harness.launcher.Launcher;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 
 /**
  * Decides what each node's container gets for faults of clocks and disks, and remembers how to
  * reach it. Thread-safe.
  */
 final class Fittings implements AutoCloseable {
-    private static final String LAUNCHER_FOLDER = Containers.CONTROL_FOLDER + "/launcher";
-    private static final long COMMAND_MILLIS = 10_000;
 
     private final Engine engine;
     private final String netImage;
     private final Needs needs;
+    private final ScaledClock clock;
     private final Errands errands;
     private final LoopVolumes loops;
     private final Map<String, String> whyNoLauncher = new ConcurrentHashMap<>();
     private final Map<String, String> whyNoPower = new ConcurrentHashMap<>();
     private final Map<String, SortedMap<String, String>> volumes = new ConcurrentHashMap<>();
 
-    Fittings(Engine engine, String netImage, Needs needs, Map<String, String> labels) {
+    Fittings(
+            Engine engine,
+            String netImage,
+            Needs needs,
+            ScaledClock clock,
+            Map<String, String> labels) {
         this.engine = engine;
         this.netImage = netImage;
         this.needs = needs;
+        this.clock = clock;
         this.errands = new Errands(engine, netImage, labels);
         this.loops = new LoopVolumes(engine, errands, labels);
     }
@@ -42,7 +50,8 @@ final class Fittings implements AutoCloseable {
     }
 
     boolean needsVolumes() {
-        return needs.files() || needs.power();
+        // A search may empty a node that it has removed.
+        return needs.files() || needs.power() || needs.relay();
     }
 
     /**
@@ -60,7 +69,16 @@ final class Fittings implements AutoCloseable {
             return List.of();
         }
         whyNoLauncher.put(node, "");
-        return Launcher.words(Containers.CONTROL_FOLDER + "/lib/launcher", LAUNCHER_FOLDER, needs);
+        return Launcher.words(LauncherFolder.PROGRAM, LauncherFolder.PATH, needs, clock);
+    }
+
+    /** Lets the launchers of these pods follow a fast clock. No node may run yet. */
+    void setClocks(Collection<PodShell> pods, Executor workers) throws IOException {
+        if (clock.isAdjustable()) {
+            List<LauncherFolder> folders = pods.stream().map(LauncherFolder::new).toList();
+            long offsetNanos = folders.getFirst().clockOffsetNanos();
+            folders.forEach(folder -> folder.follow(clock, offsetNanos, workers));
+        }
     }
 
     private String processor(String image) {
@@ -94,37 +112,7 @@ final class Fittings implements AutoCloseable {
         String problem = whyNoLauncher.getOrDefault(node, Needs.UNPREPARED);
         return !problem.isEmpty()
                 ? Tool.missing(problem)
-                : Tool.of(
-                        new Launcher(
-                                new Launcher.Folder() {
-                                    @Override
-                                    public void write(String name, String line) throws IOException {
-                                        String file = LAUNCHER_FOLDER + "/" + name;
-                                        shell.check(
-                                                "echo "
-                                                        + line
-                                                        + " >"
-                                                        + file
-                                                        + ".new && mv "
-                                                        + file
-                                                        + ".new "
-                                                        + file,
-                                                COMMAND_MILLIS);
-                                    }
-
-                                    @Override
-                                    public String read(String name) throws IOException {
-                                        return shell.run(
-                                                        "cat "
-                                                                + LAUNCHER_FOLDER
-                                                                + "/"
-                                                                + name
-                                                                + " 2>/dev/null",
-                                                        COMMAND_MILLIS)
-                                                .output();
-                                    }
-                                },
-                                needs));
+                : Tool.of(new Launcher(new LauncherFolder(shell), needs));
     }
 
     /**

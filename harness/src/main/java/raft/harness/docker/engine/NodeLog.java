@@ -6,6 +6,7 @@ import com.github.dockerjava.api.model.Frame;
 
 import org.jspecify.annotations.Nullable;
 
+import raft.harness.cluster.ScaledClock;
 import raft.harness.files.OutputTimes;
 
 import java.io.IOException;
@@ -33,16 +34,18 @@ public final class NodeLog {
     private final Engine engine;
     private final String container;
     private final Path file;
+    private final ScaledClock clock;
 
     // Guarded by this.
     private Instant lastSeen = Instant.EPOCH;
     private boolean writable = true;
     private ResultCallback.@Nullable Adapter<Frame> following;
 
-    NodeLog(Engine engine, String container, Path file) throws IOException {
+    NodeLog(Engine engine, String container, Path file, ScaledClock clock) throws IOException {
         this.engine = engine;
         this.container = container;
         this.file = file;
+        this.clock = clock;
         Files.createDirectories(file.toAbsolutePath().getParent());
     }
 
@@ -91,7 +94,11 @@ public final class NodeLog {
     /** Records the time of the newest line in the file. */
     private void stamp() throws IOException {
         try (OutputTimes times = new OutputTimes(file)) {
-            var _ = times.look(ChronoUnit.NANOS.between(Instant.EPOCH, lastSeen));
+            long leadMillis = clock.utcMillisAt(lastSeen.toEpochMilli()) - lastSeen.toEpochMilli();
+            var _ =
+                    times.look(
+                            ChronoUnit.NANOS.between(
+                                    Instant.EPOCH, lastSeen.plusMillis(leadMillis)));
         }
     }
 

@@ -49,6 +49,11 @@ final class StormsBench implements Callable<Integer> {
     boolean slow;
 
     @Option(
+            names = "--compose",
+            description = "run T in five containers of $IMAGE (default: python:3-slim)")
+    boolean compose;
+
+    @Option(
             names = "--leaders",
             description = "instead, compare the changes of leader in a test and in a search")
     boolean leaders;
@@ -129,6 +134,7 @@ final class StormsBench implements Callable<Integer> {
                         Mistake.in(FOLDER + "sockets/mistakes"),
                         Mistake.in(FOLDER + "threads/mistakes"))
                 .flatMap(List::stream)
+                .filter(one -> !compose || one.id().contains("T"))
                 .filter(one -> prefixes.stream().anyMatch(one.id()::startsWith))
                 .toList();
     }
@@ -139,6 +145,9 @@ final class StormsBench implements Callable<Integer> {
                 Home.folder().resolve(FOLDER + "sockets/client.py"), folder.resolve("client.py"));
         String command = "python3 node.py {index} {count}";
         if (mistake.id().contains("T")) {
+            Files.copy(
+                    Home.folder().resolve(FOLDER + "threads/compose.yml"),
+                    folder.resolve("compose.yml"));
             Files.writeString(
                     folder.resolve("node.py"),
                     mistake.witnessed(mistake.appliedTo(FOLDER + "threads/node.py")));
@@ -155,11 +164,15 @@ final class StormsBench implements Callable<Integer> {
         return command;
     }
 
-    private static ProcessBuilder lab(String command, Path folder, String... words) {
+    private ProcessBuilder lab(String command, Path folder, String... words) {
         List<String> all = new ArrayList<>();
         all.add(Home.folder().resolve("raft").toAbsolutePath().toString());
         all.addAll(List.of(words));
-        all.addAll(List.of("--run", command, "--port={8000+index}", "--client=python3 client.py"));
+        all.addAll(
+                compose
+                        ? List.of("--compose=compose.yml")
+                        : List.of("--run", command, "--port={8000+index}"));
+        all.add("--client=python3 client.py");
         all.add("--store=histories");
         return new ProcessBuilder(all)
                 .directory(folder.toFile())
