@@ -5,7 +5,6 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-import raft.harness.docker.engine.ServiceImages;
 import raft.harness.system.Deployment;
 
 import tools.jackson.databind.JsonNode;
@@ -156,6 +155,19 @@ final class ComposeFile {
         for (String name : helpers) {
             refuse(name);
         }
+    }
+
+    /** Copies a file, whose services then use the images of their drafts and build nothing. */
+    ComposeFile(ComposeFile same, Map<String, Deployment.Draft> drafts) {
+        this.tree = same.tree.deepCopy();
+        hosts.putAll(same.hosts);
+        helpers.addAll(same.helpers);
+        leftOut.addAll(same.leftOut);
+        drafts.forEach(
+                (name, draft) ->
+                        service(name)
+                                .put("image", draft.image())
+                                .remove(List.of("build", "pull_policy")));
     }
 
     /** Returns the services to test if the user names none. */
@@ -373,13 +385,9 @@ final class ComposeFile {
      * @param copies folder for copies of mounted host files, so that services cannot change the
      *     originals
      */
-    String forRun(
-            Deployment.Site site,
-            Map<String, Deployment.Fitting> fittings,
-            ServiceImages images,
-            Path copies)
+    String forRun(Deployment.Site site, Map<String, Deployment.Fitting> fittings, Path copies)
             throws IOException {
-        ObjectNode file = forRun(site, images, copies);
+        ObjectNode file = forRun(site, copies);
         fittings.forEach(
                 (name, fitting) -> {
                     ObjectNode service = (ObjectNode) file.path("services").path(name);
@@ -401,10 +409,18 @@ final class ComposeFile {
         return file.toPrettyString();
     }
 
-    /** Returns a file for containers that are only created. No service waits for another. */
-    String draft(Deployment.Site site, ServiceImages images, Path copies) throws IOException {
-        ObjectNode file = forRun(site, images, copies);
-        file.path("services").forEach(service -> ((ObjectNode) service).remove("depends_on"));
+    /**
+     * Returns a file for containers that are only created. They need no network and no other
+     * service.
+     */
+    String draft(Deployment.Site site, Path copies) throws IOException {
+        ObjectNode file = forRun(site, copies);
+        file.remove("networks");
+        for (JsonNode service : file.path("services")) {
+            ((ObjectNode) service)
+                    .put("network_mode", "none")
+                    .remove(List.of("depends_on", "networks"));
+        }
         return file.toPrettyString();
     }
 
@@ -413,8 +429,7 @@ final class ComposeFile {
         hosts.keySet().forEach(name -> Mounts.addVolume(service(name), path));
     }
 
-    private ObjectNode forRun(Deployment.Site site, ServiceImages images, Path copies)
-            throws IOException {
+    private ObjectNode forRun(Deployment.Site site, Path copies) throws IOException {
         ObjectNode file = tree.deepCopy();
         file.remove(List.of("name", "networks"));
         ObjectNode services = (ObjectNode) file.get("services");
@@ -430,13 +445,10 @@ final class ComposeFile {
             service.put("restart", "no");
             service.putObject("logging").put("driver", "json-file");
             add(service, "labels", site.labels());
-            if (images.built().containsKey(name)) {
-                service.put("image", images.built().get(name))
-                        .remove(List.of("build", "pull_policy"));
-            }
-            // Compose names such an image after the run. The labels let the lab remove it.
+            // Compose names such an image after the run, so no later run can use it. The labels let
+            // the lab remove it.
             if (!service.has("image") && service.get("build") instanceof ObjectNode build) {
-                add(build, "labels", images.labels(name, site.labels()));
+                add(build, "labels", site.labels());
             }
             if (service.get("deploy") instanceof ObjectNode deploy) {
                 deploy.remove("restart_policy");

@@ -2,7 +2,6 @@ package raft.harness.compose;
 
 import org.jspecify.annotations.Nullable;
 
-import raft.harness.docker.engine.ServiceImages;
 import raft.harness.files.FileTools;
 import raft.harness.program.ClientSystem;
 import raft.harness.program.UserClient;
@@ -34,7 +33,7 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
     private final Compose compose;
 
     private final ComposeFile file;
-    private final ServiceImages images;
+    private final Map<String, Draft> drafts;
 
     private Path folder = Path.of("");
 
@@ -54,15 +53,20 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
         this.compose = Compose.find();
 
         this.file = ComposeFile.read(compose, source, services, port);
-        this.images = ServiceImages.NONE;
+        this.drafts = Map.of();
     }
 
-    /** Creates one more cluster of the same services. */
-    public ComposedSystem(ComposedSystem same, UserClient user, ServiceImages images) {
+    /** Creates one more cluster of the same services. The drafts may be empty. */
+    public ComposedSystem(ComposedSystem same, UserClient user, Map<String, Draft> drafts) {
         super(same.name(), user);
         this.compose = same.compose;
-        this.file = same.file;
-        this.images = images;
+        this.file = new ComposeFile(same.file, drafts);
+        this.drafts = drafts;
+    }
+
+    @Override
+    public Map<String, Draft> knownDrafts() {
+        return drafts;
     }
 
     /**
@@ -123,8 +127,7 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
         try {
             compose(
                     site,
-                    Files.writeString(
-                            draft.resolve("compose.json"), file.draft(site, images, draft)),
+                    Files.writeString(draft.resolve("compose.json"), file.draft(site, draft)),
                     "--no-start");
         } finally {
             FileTools.deleteTree(draft);
@@ -144,7 +147,7 @@ public final class ComposedSystem extends ClientSystem implements Deployment {
                 site,
                 Files.writeString(
                         folder.resolve("compose.json"),
-                        file.forRun(site, fittings, images, folder.resolve("mounts"))),
+                        file.forRun(site, fittings, folder.resolve("mounts"))),
                 "-d");
     }
 

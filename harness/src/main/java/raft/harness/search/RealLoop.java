@@ -60,11 +60,11 @@ final class RealLoop implements SearchLoop {
     private double lookedSeconds;
 
     static RealLoop of(
-            Subject subject,
-            SearchOptions options,
-            CampaignFolder folder,
-            SearchListener listener) {
-        Runner runner = new RealRunner(subject, options.root, options.labVersion, listener::tell);
+            Subject subject, SearchOptions options, CampaignFolder folder, SearchListener listener)
+            throws IOException {
+        RealRunner runner =
+                new RealRunner(subject, options.root, options.labVersion, listener::tell);
+        runner.buildImages();
         int size = options.nodes > 0 || subject.takesAnySize() ? options.nodes : FIXED_SIZE;
         return new RealLoop(runner, size, options, folder, listener);
     }

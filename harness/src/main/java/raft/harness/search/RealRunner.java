@@ -90,7 +90,7 @@ public final class RealRunner implements Runner {
                     folders.add(setup.folder());
                     ids.add(setup.runId());
                     try {
-                        return warm.start(subject, setup, searchId);
+                        return warm.start(subject, setup);
                     } catch (UnservedException e) {
                         unserved.add(e);
                         throw e;
@@ -122,6 +122,15 @@ public final class RealRunner implements Runner {
             FileTools.deleteTree(folder);
         }
         return null;
+    }
+
+    void buildImages() throws IOException {
+        try {
+            subject.buildImages(searchId, root.toAbsolutePath(), notices);
+        } catch (IOException | RuntimeException e) {
+            cleanUp();
+            throw e;
+        }
     }
 
     private Policy policy() {

@@ -149,8 +149,7 @@ public final class SubjectRun {
                 progress,
                 ScaledClock.TRUE,
                 Long.MAX_VALUE,
-                secrets,
-                "");
+                secrets);
     }
 
     private Cluster start(Starter starter, Setup setup) throws TestRun.ClusterException {

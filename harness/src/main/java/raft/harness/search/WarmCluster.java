@@ -73,7 +73,7 @@ final class WarmCluster implements Steering, AutoCloseable {
     // ---- The start
 
     /** From here until {@link #begin}, the handle ends the run by an interrupt. */
-    Cluster start(Subject subject, Setup usual, String searchId) throws IOException {
+    Cluster start(Subject subject, Setup usual) throws IOException {
         starting = handle.starting.enter();
         profile.setStarting(true);
         if (handle.isFinishing()) {
@@ -89,8 +89,7 @@ final class WarmCluster implements Steering, AutoCloseable {
                         usual.with(
                                 needs.paced(clock.isAdjustable()),
                                 clock,
-                                profile.startupMillisMax(),
-                                searchId));
+                                profile.startupMillisMax()));
         long waitedMillis = Math.max(0, started.firstWriteMillis());
         firstElectionMillis =
                 electionPart(started, clock.nanosInLast(waitedMillis * 1_000_000) / 1_000_000);

@@ -8,6 +8,7 @@ import raft.harness.compose.ComposedSystem;
 import raft.harness.docker.DockerCluster;
 import raft.harness.docker.engine.DockerOptions;
 import raft.harness.docker.engine.FaultTools;
+import raft.harness.docker.engine.Images;
 import raft.harness.files.FileWarnings;
 import raft.harness.files.ShellWords;
 import raft.harness.host.Forwarding;
@@ -23,6 +24,7 @@ import raft.harness.program.ClientCompiler;
 import raft.harness.program.ClientSystem;
 import raft.harness.program.Program;
 import raft.harness.program.UserClient;
+import raft.harness.system.ImageSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -210,6 +213,14 @@ final class Command implements Subject {
     @Override
     public String whyNot(String workload) {
         return Subjects.whyNoClient(workload);
+    }
+
+    @Override
+    public void buildImages(String searchId, Path scratch, Consumer<String> progress)
+            throws IOException {
+        if (choice.image() != null) {
+            Images.ensure(new ImageSource.Named(choice.image()), progress);
+        }
     }
 
     @Override

@@ -3,22 +3,30 @@ package raft.harness.subject;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.cluster.SlowStep;
 import raft.harness.compose.ComposedSystem;
 import raft.harness.docker.DockerCluster;
+import raft.harness.docker.engine.Drafts;
+import raft.harness.docker.engine.Engine;
+import raft.harness.docker.engine.Images;
 import raft.harness.docker.engine.RunningCluster;
-import raft.harness.docker.engine.ServiceImages;
 import raft.harness.files.ShellWords;
 import raft.harness.follow.FollowedCluster;
 import raft.harness.plan.Policy;
 import raft.harness.program.ClientCompiler;
 import raft.harness.program.Program;
 import raft.harness.program.UserClient;
+import raft.harness.system.Deployment;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** The services of a Compose file, with the user's client program. */
 final class Composed extends InContainers {
@@ -26,6 +34,9 @@ final class Composed extends InContainers {
     private final Program client;
     private @Nullable Program compiledClient;
     private final ComposedSystem services;
+
+    /** Empty outside a search. */
+    private volatile Map<String, Deployment.Draft> drafts = Map.of();
 
     Composed(Choice choice, Path file, Installation lab) throws IOException {
         super(choice);
@@ -65,10 +76,26 @@ final class Composed extends InContainers {
     }
 
     @Override
+    public void cleanUp(Collection<String> ids) {
+        drafts = Map.of();
+        super.cleanUp(ids);
+    }
+
+    @Override
+    public void buildImages(String searchId, Path scratch, Consumer<String> progress)
+            throws IOException {
+        Images.ensure(services.image(), progress);
+        services.record(Files.createDirectories(scratch), List.of(), progress);
+        try (Engine engine = Engine.connect();
+                var _ = new SlowStep("preparing the images of the services", progress)) {
+            drafts = Drafts.of(engine, services, searchId);
+        }
+    }
+
+    @Override
     public Cluster start(Setup setup) throws IOException {
         UserClient user = new UserClient(compiledClient(), choice().client().leader(), false);
-        ComposedSystem cluster =
-                new ComposedSystem(services, user, ServiceImages.of(setup.searchId()));
+        ComposedSystem cluster = new ComposedSystem(services, user, drafts);
         cluster.record(setup.folder(), setup.functions(), setup.progress());
         Path project = Objects.requireNonNull(file.toAbsolutePath().getParent());
         user.shareSecrets(setup.secrets());

@@ -2,12 +2,15 @@ package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
 import raft.harness.docker.GuestCluster;
+import raft.harness.docker.engine.Images;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.plan.Policy;
 import raft.harness.protocol.ProtocolSystem;
+import raft.harness.system.ImageSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** The user's image of a node that speaks our protocol. */
 final class Image extends InContainers {
@@ -27,6 +30,12 @@ final class Image extends InContainers {
     @Override
     public boolean canGrow() {
         return true;
+    }
+
+    @Override
+    public void buildImages(String searchId, Path scratch, Consumer<String> progress)
+            throws IOException {
+        Images.ensure(new ImageSource.Named(image), progress);
     }
 
     @Override

@@ -1,7 +1,10 @@
 package raft.harness.subject;
 
+import org.jspecify.annotations.Nullable;
+
 import raft.harness.cluster.Cluster;
 import raft.harness.docker.GuestCluster;
+import raft.harness.docker.engine.Images;
 import raft.harness.docker.engine.RunAuthority;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.plan.Policy;
@@ -10,10 +13,12 @@ import raft.harness.run.PlantedBug;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** Our own node in containers, perhaps with a planted bug. */
 final class OwnNode extends InContainers {
     private final Installation lab;
+    private @Nullable Path jar;
 
     OwnNode(Choice choice, Installation lab) {
         super(choice);
@@ -30,14 +35,27 @@ final class OwnNode extends InContainers {
         return true;
     }
 
+    /** Clusters side by side must not compile a bug twice. */
+    private synchronized ProtocolSystem system(Consumer<String> progress) throws IOException {
+        PlantedBug bug = Subjects.plantedBug(choice(), progress);
+        if (jar == null) {
+            jar =
+                    bug == null
+                            ? lab.nodeJar()
+                            : bug.build(lab.nodeSources(), lab.plantedFolder(bug));
+        }
+        return ProtocolSystem.ofJar(jar);
+    }
+
+    @Override
+    public void buildImages(String searchId, Path scratch, Consumer<String> progress)
+            throws IOException {
+        Images.ensure(system(_ -> {}).image(), progress);
+    }
+
     @Override
     public Cluster start(Setup setup) throws IOException {
-        PlantedBug bug = Subjects.plantedBug(choice(), setup.progress());
-        ProtocolSystem system =
-                ProtocolSystem.ofJar(
-                        bug == null
-                                ? lab.nodeJar()
-                                : bug.build(lab.nodeSources(), lab.plantedFolder(bug)));
+        ProtocolSystem system = system(setup.progress());
         if (!choice().tls()) {
             return start(system, setup);
         }

@@ -23,7 +23,6 @@ import java.util.function.Consumer;
  * @param progress receives sentences for the user
  * @param startupMillisMax shortens the true time that real nodes get for a start
  * @param secrets the start adds those that it learns; the caller scrubs the folder at the end
- * @param searchId equal for all clusters of one search, and otherwise ""
  */
 public record Setup(
         String runId,
@@ -38,11 +37,9 @@ public record Setup(
         Consumer<String> progress,
         ScaledClock clock,
         long startupMillisMax,
-        Secrets secrets,
-        String searchId) {
+        Secrets secrets) {
     /** Returns this set-up for a cluster of a search. */
-    public Setup with(
-            Needs otherNeeds, ScaledClock otherClock, long otherStartupMillis, String search) {
+    public Setup with(Needs otherNeeds, ScaledClock otherClock, long otherStartupMillis) {
         return new Setup(
                 runId,
                 members,
@@ -56,7 +53,6 @@ public record Setup(
                 progress,
                 otherClock,
                 otherStartupMillis,
-                secrets,
-                search);
+                secrets);
     }
 }

@@ -1,6 +1,7 @@
 package raft.harness.subject;
 
 import raft.harness.cluster.Cluster;
+import raft.harness.docker.engine.Images;
 import raft.harness.docker.engine.RunningCluster;
 import raft.harness.faults.FaultKind.Family;
 import raft.harness.follow.FollowedCluster;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** A store with a driver: a built-in one, or one from the user's jar. */
 final class Store extends InContainers {
@@ -55,6 +57,12 @@ final class Store extends InContainers {
     @Override
     public String whyNotUnasked(String workload) {
         return Subjects.whyNot(driver.name(), driver::serves, workload);
+    }
+
+    @Override
+    public void buildImages(String searchId, Path scratch, Consumer<String> progress)
+            throws IOException {
+        Images.ensure(driver.image(), progress);
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** What is under test. It starts its cluster, and says how a run must treat it. */
@@ -77,6 +78,15 @@ public sealed interface Subject permits InContainers, Simulated, Programs, Comma
     default boolean isVirtual() {
         return false;
     }
+
+    /**
+     * Builds what all clusters of a search share, so that their starts do not wait for it.
+     *
+     * @param searchId for {@link #cleanUp}
+     * @param scratch a folder that the Docker engine can see
+     */
+    default void buildImages(String searchId, Path scratch, Consumer<String> progress)
+            throws IOException {}
 
     /** Removes what runs and searches with these IDs have left outside their folders. */
     default void cleanUp(Collection<String> ids) {

@@ -125,4 +125,19 @@ public interface Deployment {
      * @throws IOException if a container does not start; the message is one sentence
      */
     void start(Site site, Map<String, Fitting> fittings) throws IOException;
+
+    /**
+     * What the container of a service has from its settings and its image.
+     *
+     * @param volumes the paths of the writable volumes that no other service has
+     */
+    record Draft(String image, List<String> command, List<String> volumes) {}
+
+    /**
+     * Returns the draft of each service if they are known already, so that no {@link #draft} is
+     * needed.
+     */
+    default Map<String, Draft> knownDrafts() {
+        return Map.of();
+    }
 }

@@ -8,7 +8,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import raft.harness.docker.engine.ServiceImages;
 import raft.harness.system.Deployment;
 
 import tools.jackson.databind.JsonNode;
@@ -160,9 +159,7 @@ final class ComposeFileTest {
         assertThat(host.aliases()).containsExactly("db1", "first", "one");
 
         Path copies = folder.resolve("copies");
-        JsonNode made =
-                JsonMapper.shared()
-                        .readTree(file.forRun(SITE, Map.of(), ServiceImages.NONE, copies));
+        JsonNode made = JsonMapper.shared().readTree(file.forRun(SITE, Map.of(), copies));
         assertThat(made.path("services").propertyNames()).containsExactlyInAnyOrder("db1", "setup");
         JsonNode db = made.path("services").path("db1");
         assertThat(db.path("network_mode").asString()).isEqualTo("container:raftlab-r1-db1-net");

@@ -317,8 +317,7 @@ public final class UpCommand extends Verb implements ProjectFile.User {
                                 line -> told.accept(secrets.mask(line)),
                                 ScaledClock.TRUE,
                                 Long.MAX_VALUE,
-                                secrets,
-                                ""));
+                                secrets));
         return _ -> started;
     }
 

@@ -63,8 +63,7 @@ final class ClientSurvey {
                             _ -> {},
                             ScaledClock.TRUE,
                             Long.MAX_VALUE,
-                            subject.choice().nodes().newSecrets(),
-                            "");
+                            subject.choice().nodes().newSecrets());
             try (Cluster cluster = start(subject, setup, stop)) {
                 return cluster.clientSide().offer();
             } catch (IOException e) {

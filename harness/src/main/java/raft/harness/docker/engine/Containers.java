@@ -52,7 +52,6 @@ import java.util.stream.Stream;
  * removed even if this process dies.
  */
 public final class Containers implements AutoCloseable {
-    private static final String PREFIX = "raftlab-";
 
     /** Folder where the network container of a pod sees the files of the node. */
     public static final String FILES = "/node";
@@ -248,8 +247,12 @@ public final class Containers implements AutoCloseable {
         return results;
     }
 
+    static String prefix(String runId) {
+        return "raftlab-" + runId + "-";
+    }
+
     private String name(String what) {
-        return PREFIX + options.runId() + "-" + what;
+        return prefix(options.runId()) + what;
     }
 
     private String createNetwork() throws EngineException {

@@ -86,6 +86,13 @@ public final class Images {
         }
     }
 
+    /** Builds the images that are missing, before any cluster needs them. */
+    public static void ensure(ImageSource node, Consumer<String> progress) throws EngineException {
+        try (Engine engine = Engine.connect()) {
+            var _ = ensure(engine, node, progress);
+        }
+    }
+
     /**
      * Which images are present, determined without building any.
      *
