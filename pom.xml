@@ -62,6 +62,9 @@
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.1</axe.version>
     <snakeyaml.version>3.2</snakeyaml.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <msgpack.version>0.9.12</msgpack.version>
+    <httpcore.version>5.5.1</httpcore.version>
     <autoservice.version>1.1.1</autoservice.version>
     <googlejavaformat.version>1.37.0</googlejavaformat.version>
     <!-- JUnit tags of the tests to run. The profile 'nightly' chooses the others. -->

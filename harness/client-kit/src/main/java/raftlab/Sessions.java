@@ -56,7 +56,9 @@ final class Sessions {
                     message,
                     request,
                     Session.error(Session.NOT_SUPPORTED, "the client has no function for " + type));
-        } else {
+        } else if (type.equals("decode")) {
+reply(message, request, session.decode(handler, request));
+} else {
             threads.execute(
                     () -> {
                         try {

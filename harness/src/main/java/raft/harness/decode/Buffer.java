@@ -23,7 +23,7 @@ final class Buffer {
     void append(byte[] more, int from, int length) {
         if (end - offset + length > bytes.length) {
             int kept = size();
-            byte[] larger = new byte[2 * kept + Math.max(length, 256)];
+            byte[] larger = new byte[kept + kept / 2 + Math.max(length, 256)];
             System.arraycopy(bytes, (int) (start - offset), larger, 0, kept);
             bytes = larger;
             offset = start;
@@ -34,7 +34,7 @@ final class Buffer {
 
     void forgetBefore(long position) {
         start = position;
-        if (start == end && bytes.length > Limits.HEADER_BYTES) {
+        if (start == end) {
             bytes = EMPTY;
             offset = end;
         }
@@ -49,7 +49,9 @@ final class Buffer {
         return Arrays.copyOfRange(bytes, index, index + length);
     }
 
-    int size() {
+    int capacity() { return bytes.length; }
+
+int size() {
         return (int) (end - start);
     }
 

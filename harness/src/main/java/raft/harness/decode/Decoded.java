@@ -1,5 +1,7 @@
 package raft.harness.decode;
 
+import tools.jackson.databind.node.ObjectNode;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 import tools.jackson.databind.JsonNode;
@@ -18,6 +20,8 @@ import tools.jackson.databind.JsonNode;
  * @param end how many bytes its sender had written to the connection at the end of this message
  * @param bytes the message itself, only if the decoder could frame it but not read it; then the
  *     body is missing
+ * @param problem why it could not be read, or ""
+ * @param unnamed what it has besides its body, such as a type byte or a field that its .proto file lacks
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Decoded(
@@ -27,8 +31,10 @@ public record Decoded(
         long exchange,
         String encoding,
         long end,
-        byte @Nullable [] bytes) {
-    /** The part of a message in an exchange. A failed call is an answer without a body. */
+        byte @Nullable [] bytes, String problem, Map<String, String> unnamed) {
+static final String REMEDY = "give the client a function 'decode' (docs/messages.md)";
+
+/** The part of a message in an exchange. A failed call is an answer without a body. */
     public enum Part {
         REQUEST,
         ANSWER,
@@ -36,28 +42,47 @@ public record Decoded(
     }
 
     static Decoded of(JsonNode body, String encoding) {
-        return new Decoded(body, "", Part.UNKNOWN, -1, encoding, 0, null);
+        return new Decoded(body, "", Part.UNKNOWN, -1, encoding, 0, null, "", Map.of());
     }
 
     /** Returns a message that could be framed but not read. */
     static Decoded unread(byte[] bytes) {
-        return new Decoded(Values.MISSING, "", Part.UNKNOWN, -1, "unknown bytes", 0, bytes);
-    }
+        return unread(bytes, "the body of a message has an unknown encoding; " + REMEDY); }
+
+static Decoded unread(byte[] bytes, RuntimeException failure) {
+return failure instanceof Unreadable known && known.isLimit ? unread(bytes, String.valueOf(known.getMessage())) : unread(bytes);
+}
+
+static Decoded unread(byte[] bytes, String problem) {
+return new Decoded(Values.MISSING, "", Part.UNKNOWN, -1, "unknown bytes", 0, bytes, problem, Map.of());
+}
+
+/** Returns its body with the unnamed parts, because they may change its meaning. */
+public JsonNode whole() {
+if (unnamed.isEmpty() || !(body instanceof ObjectNode fields)) { return body; }
+ObjectNode whole = Values.NODES.objectNode().setAll(fields);
+unnamed.forEach((name, value) -> Values.put(whole, whole.stringNode(name), whole.stringNode(value)));
+return whole;
+}
+
+Decoded withUnnamed(Map<String, String> more) {
+return more.isEmpty() ? this : new Decoded(body, label, part, exchange, encoding, end, bytes, problem, more);
+}
 
     Decoded withBody(JsonNode newBody) {
-        return new Decoded(newBody, label, part, exchange, encoding, end, bytes);
+        return new Decoded(newBody, label, part, exchange, encoding, end, bytes, problem, unnamed);
     }
 
     Decoded inCall(String newLabel, Part newPart, long newExchange) {
-        return new Decoded(body, newLabel, newPart, newExchange, encoding, end, bytes);
+        return new Decoded(body, newLabel, newPart, newExchange, encoding, end, bytes, problem, unnamed);
     }
 
     Decoded over(String transport) {
         return new Decoded(
-                body, label, part, exchange, encoding + " over " + transport, end, bytes);
+                body, label, part, exchange, encoding + " over " + transport, end, bytes, problem, unnamed);
     }
 
     Decoded endingAt(long newEnd) {
-        return new Decoded(body, label, part, exchange, encoding, newEnd, bytes);
+        return new Decoded(body, label, part, exchange, encoding, newEnd, bytes, problem, unnamed);
     }
 }

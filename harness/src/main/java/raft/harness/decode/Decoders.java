@@ -13,12 +13,11 @@ import java.util.function.Supplier;
 public final class Decoders {
     private final @Nullable PrivateEncoding own;
     private final Payloads payloads;
-    private final Protos protos;
+    private final Backlog backlog = new Backlog();
     private final List<String> tokens;
 
     /**
-     * @param projects folders that may hold the program's .proto files; they are searched when the
-     *     first gRPC connection appears
+     * @param projects folders that may hold the program's .proto files
      * @param own the user's decoder, which gets only what the others cannot read
      */
     public Decoders(List<Path> projects, @Nullable PrivateEncoding own) {
@@ -29,9 +28,10 @@ public final class Decoders {
     public Decoders(List<Path> projects, @Nullable PrivateEncoding own, List<String> tokens) {
         this.tokens = List.copyOf(tokens);
         this.own = own;
-        this.payloads = new Payloads(own);
-        this.protos = new Protos(projects);
-    }
+        this.payloads = new Payloads(own, new Protos(projects)); }
+
+/** Returns the memory that all connections share. */
+public Backlog backlog() { return backlog; }
 
     /** Starts to read a new TCP connection. One thread at a time may use the connection. */
     public Connection open(Connection.Listener listener) {
@@ -43,8 +43,8 @@ public final class Decoders {
     public void datagram(byte[] bytes, Connection.Listener listener) {
         Direction.Group values =
                 (buffer, at) -> valueReaders(() -> new Input(buffer, at), new Link());
-        Direction direction =
-                new Direction(Side.CALLER, List.of(values, this::ownReader), masking(listener));
+        Direction.Group others = (buffer, at) -> otherReaders(buffer, at, List.of(new ProtobufReader(new Input(buffer, at), ProtobufReader.WHOLE, payloads.types)));
+Direction direction = new Direction(Side.CALLER, List.of(values, this::ownReader, others), backlog, filtered(listener));
         guarded(
                 direction,
                 () -> {
@@ -56,13 +56,12 @@ public final class Decoders {
     private Direction stream(Side side, Link link, Connection.Listener listener) {
         Direction.Group plain =
                 (buffer, at) -> streamReaders(() -> new Input(buffer, at), side, link);
-        Direction.Group greeted =
-                (buffer, at) -> at == 0 ? greetedReaders(buffer, link) : List.of();
-        return new Direction(side, List.of(plain, this::ownReader, greeted), masking(listener));
+        Direction.Group others = (buffer, at) -> otherReaders(buffer, at, at == 0 ? greetedReaders(buffer, link) : List.of());
+return new Direction(side, List.of(plain, this::ownReader, others), backlog, filtered(listener));
     }
 
-    private Connection.Listener masking(Connection.Listener listener) {
-        return tokens.isEmpty() ? listener : new TokenFilter(tokens, listener);
+    private Connection.Listener filtered(Connection.Listener listener) {
+        return new NestedValues(payloads.types, tokens.isEmpty() ? listener : new TokenFilter(tokens, listener));
     }
 
     private List<Reader> streamReaders(Supplier<Input> inputs, Side side, Link link) {
@@ -71,7 +70,7 @@ public final class Decoders {
         }
         List<Reader> readers = new ArrayList<>();
         readers.add(new HttpReader(inputs.get(), side, link, payloads));
-        readers.add(new Http2Reader(inputs.get(), side, link, protos));
+        readers.add(new Http2Reader(inputs.get(), side, link, payloads));
         readers.add(new ZmtpReader(inputs.get(), payloads));
         readers.addAll(valueReaders(inputs, link));
         readers.add(new HandshakeReader(inputs.get(), payloads));
@@ -97,7 +96,18 @@ public final class Decoders {
                 : List.of(new PrivateReader(new Input(buffer, position), own));
     }
 
-    private List<Reader> greetedReaders(Buffer buffer, Link link) {
+    /** Returns the readers that must guess more than the plain ones. */
+private List<Reader> otherReaders(Buffer buffer, long position, List<Reader> more) {
+List<Reader> readers = new ArrayList<>();
+readers.add(new HeaderScout(new Input(buffer, position), payloads));
+readers.addAll(more);
+if (position == 0 && !payloads.types.isEmpty()) {
+for (Prefix prefix : ProtobufReader.PREFIXES) { readers.add(new ProtobufReader(new Input(buffer, 0), prefix, payloads.types)); }
+}
+return readers;
+}
+
+private List<Reader> greetedReaders(Buffer buffer, Link link) {
         List<Reader> readers = new ArrayList<>();
         for (Greeting greeting : Greeting.ALL) {
             for (Reader rest : valueReaders(() -> new Input(buffer, 0), link)) {

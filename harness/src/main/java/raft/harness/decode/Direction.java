@@ -35,7 +35,7 @@ final class Direction {
         }
     }
 
-    private final Side side;
+    private final Side side; private final Backlog backlog;
     private final Connection.Listener listener;
     private final Iterator<Group> groups;
     private final Buffer buffer = new Buffer();
@@ -47,8 +47,8 @@ final class Direction {
     private @Nullable String cause;
     private boolean isOver;
 
-    Direction(Side side, List<Group> groups, Connection.Listener listener) {
-        this.side = side;
+    Direction(Side side, List<Group> groups, Backlog backlog, Connection.Listener listener) {
+        this.side = side; this.backlog = backlog;
         this.groups = groups.iterator();
         this.listener = listener;
     }
@@ -59,23 +59,31 @@ final class Direction {
             deliver();
             if (buffer.size() > Limits.BUFFERED_BYTES) {
                 fail("a message is larger than 16 MB");
-            }
+            } account();
         }
     }
 
-    void close() {
-        buffer.close();
-        if (buffer.end() > 0) {
-            deliver();
-        }
-        isOver = true;
-    }
+    private void account() {
+long bytes = buffer.capacity();
+for (Candidate candidate : candidates) { bytes += candidate.reader.heldBytes(); }
+backlog.hold(this, bytes, () -> fail("the unfinished messages of all connections take more than " + (Backlog.BYTES_MAX >> 20) + " MB"));
+}
+
+void close() {
+buffer.close();
+if (buffer.end() > 0) { deliver(); }
+end();
+}
+
+private void end() {
+isOver = true;
+candidates.clear();
+buffer.forgetBefore(buffer.end());
+account();
+}
 
     void fail(String why) {
-        if (!isOver) {
-            isOver = true;
-            candidates.clear();
-            buffer.forgetBefore(buffer.end());
+        if (!isOver) { end();
             listener.unreadable(side, why);
         }
     }
@@ -104,6 +112,10 @@ final class Direction {
 
     /** Lets each reader look for its next message. Returns whether one of them is certain. */
     private boolean advanceAll() {
+for (int i = candidates.size() - 1; i >= 0; i--) {
+List<Reader> more = candidates.get(i).reader.suggestions();
+if (!more.isEmpty()) { candidates.addAll(i, more.stream().map(Candidate::new).toList()); }
+}
         for (Iterator<Candidate> all = candidates.iterator(); all.hasNext(); ) {
             Candidate candidate = all.next();
             boolean isAlive = advance(candidate);
@@ -136,9 +148,12 @@ final class Direction {
             return true;
         } catch (RuntimeException e) {
             boolean isLimit = e instanceof Unreadable known && known.isLimit;
-            if (reader.isCertain() || reader instanceof PrivateReader || settled > 0 || isLimit) {
-                cause = e instanceof Unreadable ? e.getMessage() : "a message is malformed";
-            }
+            boolean isFirstOfOwn = reader instanceof PrivateReader && settled == 0 && cause == null;
+if (reader.isCertain() || isFirstOfOwn || isLimit) {
+cause = e instanceof Unreadable ? e.getMessage() : "a message is malformed";
+} else if (settled > 0 && cause == null) {
+cause = buffer.isClosed() ? CUT_SHORT : "the lab lost the framing; " + Decoded.REMEDY;
+}
             return false;
         }
     }

@@ -40,7 +40,19 @@ enum Format {
         return first >= 0x80 ? MESSAGE_PACK : JSON;
     }
 
-    boolean hasScanner() {
+    /** Returns whether a message is likely to start here, and not only possible. */
+static boolean startsClearly(Input in, int start) {
+int first = in.at(start);
+Format format = of(in, start);
+return format != null && switch (format) {
+case JSON -> first == '{' || first == '[';
+case PICKLE -> first == 0x80;
+case MESSAGE_PACK -> MessagePack.isContainer(first);
+case GOB, COMPRESSED -> true;
+};
+}
+
+boolean hasScanner() {
         return this != GOB && this != COMPRESSED;
     }
 
@@ -57,7 +69,7 @@ enum Format {
     Decoded read(byte[] bytes) {
         return switch (this) {
             case JSON -> JsonText.read(bytes);
-            case PICKLE -> Decoded.of(PickleTree.of(Unpickler.load(bytes)), "pickle");
+            case PICKLE -> new Unpickler().read(bytes);
             case MESSAGE_PACK -> Decoded.of(MessagePack.read(bytes), MessagePack.ENCODING);
             case GOB -> GobReader.read(bytes);
             case COMPRESSED -> {

@@ -133,4 +133,6 @@ final class GobReader extends Reader {
     boolean isBetweenMessages() {
         return in.size() == 0 && header == null && frames.isEmpty();
     }
+
+@Override long heldBytes() { return frameBytes; }
 }

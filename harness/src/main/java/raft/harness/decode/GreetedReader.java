@@ -53,4 +53,6 @@ final class GreetedReader extends Reader {
     boolean isBetweenMessages() {
         return hasRead && rest.isBetweenMessages();
     }
+
+@Override long heldBytes() { return rest.heldBytes(); }
 }

@@ -1,5 +1,6 @@
 package raft.harness.decode;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.decode.Decoded.Part;
@@ -11,13 +12,13 @@ import java.util.List;
 
 /** One direction of one gRPC call. It splits the data of an HTTP/2 stream into messages. */
 final class GrpcCall {
-    private static final String ENCODING = "protobuf over gRPC";
+    
     private static final int PREFIX_BYTES = 5;
 
     private final String path;
     private final Part part;
     private final int stream;
-    private final Protos protos;
+    private final Payloads payloads;
     private final List<ProtoFile.Method> methods;
     private ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
@@ -27,21 +28,19 @@ final class GrpcCall {
     private boolean isCompressed;
     private boolean hasRead;
 
-    GrpcCall(String path, Part part, int stream, Protos protos) {
+    GrpcCall(String path, Part part, int stream, boolean isProtobuf, Payloads payloads) {
         this.path = path;
         this.part = part;
         this.stream = stream;
-        this.protos = protos;
-        this.methods = protos.methods(path);
-        if (methods.isEmpty()) {
-            throw undeclared("the gRPC method " + path);
-        }
-    }
+        this.payloads = payloads;
+this.methods = isProtobuf ? payloads.protos.methods(path) : List.of();
+}
 
-    private static Unreadable undeclared(String what) {
-        return new Unreadable(
-                "no .proto file declares " + what + "; put the .proto file into the project");
-    }
+/** Health checks and reflection belong to gRPC itself. */
+private boolean isIgnored() { return path.matches("/grpc\\.(health|reflection|channelz)\\..*"); }
+
+/** Without a declaration, only a second message shows that. */
+private boolean isStreaming() { return methods.isEmpty() ? hasRead : methods.getFirst().isStreaming(); }
 
     /** Returns how many bytes {@link #add} takes at most. */
     int wanted() {
@@ -72,56 +71,40 @@ final class GrpcCall {
         byte[] whole = bytes.toByteArray();
         bytes = new ByteArrayOutputStream();
         length = -1;
-        hasRead = true;
-        return inCall(read(isCompressed ? Compression.expand(whole) : whole));
+        Decoded message = isIgnored() ? null : inCall(read(isCompressed ? Compression.expand(whole) : whole));
+hasRead = true; return message;
     }
 
     /** Returns the answer of a unary call that has ended without one, which means it failed. */
     @Nullable Decoded end() {
         Unreadable.unless(isBetweenMessages(), "a gRPC call ends in the middle of a message");
-        boolean hasFailed = part == Part.ANSWER && !hasRead && !methods.getFirst().isStreaming();
-        return hasFailed ? inCall(Decoded.of(Values.MISSING, ENCODING)) : null;
+        boolean hasFailed = part == Part.ANSWER && !hasRead && !isStreaming() && !isIgnored(); return hasFailed ? inCall(Decoded.of(Values.MISSING, Protobuf.ENCODING)) : null;
     }
 
     /** Tries every declaration, because a project may hold copies and old versions of a file. */
     private Decoded read(byte[] message) {
-        JsonNode body = null;
-        String source = "";
-        for (ProtoFile.Method method : methods) {
-            JsonNode other = read(message, method);
-            if (other == null) {
-                continue;
-            }
-            if (body != null && !body.equals(other)) {
-                throw new Unreadable(
-                        source
-                                + " and "
-                                + method.file().path()
-                                + " declare "
-                                + path
-                                + " differently; remove one of them");
-            }
-            body = other;
-            source = method.file().path();
-        }
-        return body == null ? Decoded.unread(message).over("gRPC") : Decoded.of(body, ENCODING);
-    }
+List<ProtoFile.Message> types = methods.stream().map(method -> payloads.protos.type(method, part == Part.REQUEST)).filter(Objects::nonNull).toList();
+List<Protobuf> best = Ranking.best(types.stream().map(type -> Protobuf.read(message, type, payloads.protos)).filter(Objects::nonNull).toList(), one -> one.fitsExactly() ? 1 : 0);
+if (best.isEmpty()) {
+return readOther(message, types.isEmpty() ? "no .proto file declares the gRPC method " + path + " and its messages; put the .proto file into the project" : "a message of " + path + " does not match its .proto file");
+}
+for (Protobuf other : best) {
+if (!other.body.equals(best.getFirst().body)) {
+return Decoded.unread(message, "%s and %s declare %s differently; remove one of them".formatted(best.getFirst().type.file(), other.type.file(), path));
+}
+}
+return best.getFirst().decoded();
+}
 
-    private @Nullable JsonNode read(byte[] message, ProtoFile.Method method) {
-        String name = part == Part.REQUEST ? method.request() : method.answer();
-        if (!(protos.type(method.file(), method.service(), name)
-                instanceof ProtoFile.Message type)) {
-            throw undeclared("the message " + name);
-        }
-        try {
-            return Protobuf.read(message, type, protos);
-        } catch (RuntimeException e) {
-            return null;
-        }
-    }
+/** gRPC can carry any encoding. */
+private Decoded readOther(byte[] bytes, String problem) {
+Decoded message = Payloads.readKnown(bytes);
+message = message != null && message.body().isContainer() ? message : payloads.readOwn(bytes);
+return message != null ? message : Decoded.unread(bytes, problem);
+}
 
     private Decoded inCall(Decoded message) {
         String name = path.substring(path.lastIndexOf('/') + 1);
-        return message.inCall(name, part, methods.getFirst().isStreaming() ? -1 : stream);
+        return message.inCall(name, part, isStreaming() ? -1 : stream).over("gRPC");
     }
 }

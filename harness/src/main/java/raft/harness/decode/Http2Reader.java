@@ -1,8 +1,8 @@
 package raft.harness.decode;
 
-import com.github.dockerjava.zerodep.shaded.org.apache.hc.core5.http.Header;
-import com.github.dockerjava.zerodep.shaded.org.apache.hc.core5.http2.hpack.HPackDecoder;
-import com.github.dockerjava.zerodep.shaded.org.apache.hc.core5.http2.hpack.HPackException;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http2.hpack.HPackDecoder;
+import org.apache.hc.core5.http2.hpack.HPackException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ final class Http2Reader extends Reader {
 
     private final Side side;
     private final Link link;
-    private final Protos protos;
+    private final Payloads payloads;
 
     /** Open calls, the one that was used longest ago first. */
     private final LinkedHashMap<Integer, GrpcCall> calls = new LinkedHashMap<>(4, 0.75f, true);
@@ -61,11 +61,11 @@ final class Http2Reader extends Reader {
     private int padding;
     private boolean endsStream;
 
-    Http2Reader(Input in, Side side, Link link, Protos protos) {
+    Http2Reader(Input in, Side side, Link link, Payloads payloads) {
         super(in);
         this.side = side;
         this.link = link;
-        this.protos = protos;
+        this.payloads = payloads;
     }
 
     @Override
@@ -173,21 +173,20 @@ final class Http2Reader extends Reader {
     }
 
     private void open(Map<String, String> headers) {
-        if (side == Side.CALLER) {
-            String type = headers.getOrDefault("content-type", "");
-            Unreadable.unless(
-                    type.matches("application/grpc(\\+proto)?(;.*)?"),
-                    "it is HTTP/2, but not gRPC with protobuf");
+        String type = headers.getOrDefault("content-type", "");
+boolean isProtobuf = !type.contains("+") || type.contains("+proto");
+if (side == Side.CALLER) {
+Unreadable.unless(type.startsWith("application/grpc"), "it is HTTP/2, but not gRPC");
             String path = headers.getOrDefault(":path", "");
             Unreadable.unless(path.length() <= 1024, "the name of a method is too long");
             link.opened(stream, path);
-            calls.put(stream, new GrpcCall(path, Part.REQUEST, stream, protos));
+            calls.put(stream, new GrpcCall(path, Part.REQUEST, stream, isProtobuf, payloads));
         } else {
             Link.Call request = link.answered(stream);
             if (request == null) {
                 throw new Unreadable("an HTTP/2 answer has no readable request");
             }
-            calls.put(stream, new GrpcCall(request.label(), Part.ANSWER, stream, protos));
+            calls.put(stream, new GrpcCall(request.label(), Part.ANSWER, stream, isProtobuf, payloads));
         }
         forgetStaleCalls();
     }
@@ -234,4 +233,6 @@ final class Http2Reader extends Reader {
                 && data == 0
                 && calls.values().stream().allMatch(GrpcCall::isBetweenMessages);
     }
+
+@Override long heldBytes() { return 2 * bufferedBytes; }
 }

@@ -24,7 +24,7 @@ final class HttpBody {
     /** A larger body is not examined after each of its parts. */
     private static final int EARLY_BYTES_MAX = 1 << 18;
 
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private State state;
     private int missing;
 
@@ -72,9 +72,25 @@ final class HttpBody {
         return takeBytes();
     }
 
-    private byte[] takeBytes() {
+    /** Returns the next bytes of a body that holds many messages, or null if fewer have arrived. */
+byte @Nullable [] readPart(Input in, int count) {
+while (bytes.size() < count && state != State.DONE) {
+boolean hasContent = (state == State.SIZED || state == State.CHUNK) && missing > 0;
+int taken = hasContent ? Math.min(Math.min(missing, in.size()), count - bytes.size()) : 0;
+bytes.writeBytes(in.take(taken));
+missing -= taken;
+if (taken == 0 && !step(in)) { break; }
+}
+return bytes.size() == count ? takeBytes() : null;
+}
+
+boolean hasEnded() { return state == State.DONE; }
+
+long heldBytes() { return 2L * bytes.size(); }
+
+private byte[] takeBytes() {
         byte[] all = bytes.toByteArray();
-        bytes.reset();
+        bytes = new ByteArrayOutputStream();
         return all;
     }
 

@@ -23,9 +23,9 @@ final class HttpContent {
     private final byte[] bytes;
     private final String type;
     private final String coding;
-    private final Payloads payloads;
+    private final Payloads payloads; private final String path;
 
-    HttpContent(byte[] bytes, String type, String coding, Payloads payloads) {
+    HttpContent(byte[] bytes, String type, String coding, String path, Payloads payloads) { this.path = path;
         this.bytes = bytes;
         this.type = type;
         this.coding = coding;
@@ -33,7 +33,7 @@ final class HttpContent {
     }
 
     Decoded request(String target) {
-        Decoded message = body();
+        Decoded message = body(true);
         int mark = target.indexOf('?');
         if (mark < 0 || message.body().isMissingNode()) {
             return message;
@@ -58,7 +58,7 @@ final class HttpContent {
 
     Decoded answer(int status) {
         if (status < 400) {
-            return body();
+            return body(false);
         }
         Decoded message = Payloads.readKnown(plain());
         boolean isJson =
@@ -68,9 +68,12 @@ final class HttpContent {
         return message != null && isJson ? message : Decoded.of(Values.MISSING, "an error");
     }
 
-    private Decoded body() {
+    private Decoded body(boolean isRequest) {
         byte[] plain = plain();
-        if (plain.length == 0) {
+        // A protobuf message with only defaults has no bytes.
+Decoded named = plain.length == 0 && type.contains("proto") ? payloads.types.readNamed(plain, payloads.types.namesAt(path, isRequest)) : null;
+if (named != null) { return named.inCall("", named.part(), -1); }
+if (plain.length == 0) {
             return Decoded.of(NODES.objectNode(), "form fields");
         }
         Decoded message = Payloads.readKnown(plain);
@@ -84,8 +87,7 @@ final class HttpContent {
                 && FORM.matcher(new String(plain, UTF_8)).matches()) {
             return Decoded.of(fields(new String(plain, UTF_8)), "form fields");
         }
-        message = payloads.readOwn(plain);
-        return message != null ? message : Decoded.unread(plain);
+        return payloads.readOther(plain, payloads.types.namesAt(path, isRequest)).inCall("", Decoded.Part.UNKNOWN, -1);
     }
 
     private byte[] plain() {

@@ -35,6 +35,9 @@ final class HttpReader extends Reader {
 
     private String label = "";
 
+/** Not null while the current body belongs to the transport of etcd. */
+private @Nullable EtcdBody etcd;
+
     /** The reader of the protocol that has replaced HTTP. */
     private @Nullable Reader successor;
 
@@ -65,7 +68,12 @@ final class HttpReader extends Reader {
                 }
                 body = side == Side.CALLER ? startRequest(start) : startAnswer(start);
             }
-            byte[] bytes = body == null ? null : body.read(in);
+            if (etcd != null && body != null) {
+Decoded part = etcd.next(in);
+if (part != null || !body.hasEnded()) { return part; }
+etcd = null; body = null; exchange++;
+}
+byte[] bytes = body == null ? null : body.read(in);
             if (body != null && bytes == null) {
                 return null;
             }
@@ -142,13 +150,14 @@ final class HttpReader extends Reader {
             return null;
         }
         label = line.group(2).replaceFirst("^https?://[^/?]*", "").split("\\?", 2)[0];
-        // The answer may come before the end of the request.
-        link.opened(exchange, new Link.Call(label, line.group(1).equals("HEAD")));
+        boolean isOfEtcd = EtcdBody.isAskedBy(label, headers);
+// The answer may come before the end of the request.
+        link.opened(exchange, new Link.Call(label, line.group(1).equals("HEAD"), isOfEtcd));
         if (header("upgrade").equals("websocket")) {
             exchange++;
             return null;
         }
-        return HttpBody.of(headers, false);
+        HttpBody request = HttpBody.of(headers, false); etcd = isOfEtcd ? EtcdBody.ofRequest(label, headers, request, payloads.protos) : null; return request;
     }
 
     /** Returns the body to read, or null if this is not the final answer to a request. */
@@ -167,13 +176,13 @@ final class HttpReader extends Reader {
         Link.Call call = link.answered(exchange);
         label = call == null ? "" : call.label();
         boolean isEmpty = status == 204 || status == 304 || (call != null && call.isHead());
-        return isEmpty ? HttpBody.of(Map.of(), false) : HttpBody.of(headers, true);
+        HttpBody answer = isEmpty ? HttpBody.of(Map.of(), false) : HttpBody.of(headers, true); etcd = call != null && call.isOfEtcd() ? EtcdBody.ofAnswer(label, status, answer, payloads.protos) : null; return answer;
     }
 
     private Decoded message(Matcher line, byte[] bytes) {
         HttpContent content =
                 new HttpContent(
-                        bytes, header("content-type"), header("content-encoding"), payloads);
+                        bytes, header("content-type"), header("content-encoding"), label, payloads);
         Decoded message;
         if (side == Side.CALLER) {
             message = content.request(line.group(2));
@@ -201,4 +210,6 @@ final class HttpReader extends Reader {
     boolean isBetweenMessages() {
         return successor != null ? successor.isBetweenMessages() : start == null && in.size() == 0;
     }
+
+@Override long heldBytes() { return successor != null ? successor.heldBytes() : etcd != null ? etcd.heldBytes() : body == null ? 0 : body.heldBytes(); }
 }

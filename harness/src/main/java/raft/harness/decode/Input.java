@@ -21,7 +21,16 @@ final class Input {
         return new Input(Buffer.of(whole), 0);
     }
 
-    long position() {
+    static Input unfinished(byte[] start) {
+Buffer buffer = new Buffer();
+buffer.append(start, 0, start.length);
+return new Input(buffer, 0);
+}
+
+/** Returns an independent input at the same position. */
+Input fork() { return new Input(buffer, position); }
+
+long position() {
         return position;
     }
 

@@ -11,7 +11,7 @@ final class Link {
     private static final int OPEN_CALLS = 65_536;
 
     /** A request that waits for its answer. */
-    record Call(String label, boolean isHead) {}
+    record Call(String label, boolean isHead, boolean isOfEtcd) {}
 
     private final Map<Long, Call> calls = new LinkedHashMap<>();
 
@@ -35,7 +35,7 @@ final class Link {
     }
 
     void opened(long exchange, String label) {
-        opened(exchange, new Call(label, false));
+        opened(exchange, new Call(label, false, false));
     }
 
     @Nullable Call answered(long exchange) {

@@ -1,5 +1,6 @@
 package raft.harness.decode;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -25,7 +26,10 @@ interface Prefix {
     /** Reads the prefix without taking it, or returns null if more bytes are needed. */
     @Nullable Frame read(Input in);
 
-    /** Returns whether these bytes, the last of a direction, only end the previous message. */
+    /** Returns what the prefix of a frame says besides the length; see {@link Decoded#unnamed}. */
+default Map<String, String> rest(byte[] frame, byte[] payload) { return Map.of(); }
+
+/** Returns whether these bytes, the last of a direction, only end the previous message. */
     static boolean isTrailer(Input in) {
         return in.size() <= 2 && decimalStart(in) == in.size();
     }

@@ -1,5 +1,7 @@
 package raft.harness.decode;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
@@ -9,13 +11,21 @@ final class PrefixedReader extends Reader {
     /** A length may include a line end or a NUL after the value. */
     private static final int TRAILER_BYTES = 2;
 
+private static final int UNSCANNED_BYTES_MAX = 8 << 10; private static final int SAMPLE_BYTES = 1 << 10;
+
     private final Prefix prefix;
     private final Payloads payloads;
     private Format.@Nullable Scanner scanner;
-    private int valueEnd = -1;
+    private int valueEnd = -1; private long checkedAt = -1;
 
     /** The format of the first message; null until that message is read. */
     private @Nullable Format format;
+
+/** The checksums that may follow the last message. */
+private List<String> trailers = List.of();
+
+private boolean mayHaveTrailers = true;
+
 
     PrefixedReader(Input in, Prefix prefix, Payloads payloads) {
         super(in);
@@ -25,7 +35,8 @@ final class PrefixedReader extends Reader {
 
     @Override
     @Nullable Decoded next() {
-        Prefix.Frame frame = prefix.read(in);
+        if (!skipChecksum()) { return null; }
+Prefix.Frame frame = prefix.read(in);
         while (format != null && frame != null && frame.length() == 0) {
             in.skip(frame.start());
             frame = prefix.read(in);
@@ -36,7 +47,24 @@ final class PrefixedReader extends Reader {
         return format == null ? first(frame) : later(frame, format);
     }
 
-    /** Scans the first message while it arrives, so that a wrong guess fails early. */
+    /** Returns false if more bytes are needed. */
+private boolean skipChecksum() {
+if (trailers.isEmpty()) { return true; }
+mayHaveTrailers = trailers.stream().anyMatch(checksum -> in.mayHave(0, checksum));
+if (mayHaveTrailers && in.size() < Checksums.BYTES) { return false; }
+in.skip(mayHaveTrailers ? Checksums.BYTES : 0);
+trailers = List.of();
+return true;
+}
+
+private Decoded framed(Decoded message, byte[] whole, byte[] payload) {
+if (mayHaveTrailers) {
+trailers = Stream.of(payload, whole).map(Checksums::of).flatMap(List::stream).toList();
+}
+return message.withUnnamed(prefix.rest(whole, payload));
+}
+
+/** Scans the first message while it arrives, so that a wrong guess fails early. */
     private @Nullable Decoded first(Prefix.Frame frame) {
         int start = frame.start();
         Unreadable.unless(
@@ -50,7 +78,9 @@ final class PrefixedReader extends Reader {
         if (found.hasScanner()) {
             scan(found, start, end);
         }
-        if (frame.length() > Limits.MESSAGE_BYTES) {
+        // Nothing refutes a wrong length early in these formats, and a header offers many lengths.
+Unreadable.unless(found.hasScanner() || !(prefix instanceof FrameHeader) || end <= UNSCANNED_BYTES_MAX, "a length is out of range");
+if (frame.length() > Limits.MESSAGE_BYTES) {
             // Only the start of an object makes it likely that the bytes were meant as a length.
             boolean isLikely = found == Format.PICKLE || in.at(start) == '{';
             throw new Unreadable("a message is larger than 16 MB", isLikely);
@@ -60,13 +90,11 @@ final class PrefixedReader extends Reader {
         }
         byte[] payload = in.copy(start, end - start);
         Decoded message = Format.readAny(payload);
-        boolean mayBeChance = found == Format.MESSAGE_PACK && start == 1;
+        boolean mayBeChance = found == Format.MESSAGE_PACK && (start == 1 || prefix instanceof FrameHeader);
         Unreadable.unless(!mayBeChance || MessagePack.hasNames(payload), "it is unknown");
         Unreadable.unless(
                 !message.body().isNumber() || found != Format.JSON, "it is only a number");
-        in.skip(end);
-        format = found;
-        return message;
+        format = found; return framed(message, in.take(end), payload);
     }
 
     private void scan(Format found, int start, int end) {
@@ -85,20 +113,33 @@ final class PrefixedReader extends Reader {
     }
 
     private @Nullable Decoded later(Prefix.Frame frame, Format known) {
-        int length = Limits.checkSize(frame.length());
+        // A wrong length would swallow many messages without notice.
+if (frame.length() > Limits.HEADER_BYTES && !isLikely(frame, known)) { return null; }
+Unreadable.unless(frame.length() >= 0, "a length is out of range");
+int length = Limits.checkSize(frame.length());
         if (in.size() < frame.start() + length) {
             return null;
         }
         byte[] whole = in.take(frame.start() + length);
         byte[] payload = Arrays.copyOfRange(whole, frame.start(), whole.length);
         try {
-            return known.read(payload);
+            return framed(known.read(payload), whole, payload);
         } catch (RuntimeException e) {
             // The user's decoder reads streams, so it expects the prefix too.
             Decoded message = payloads.readOwn(whole);
-            return message != null ? message : Decoded.unread(payload);
-        }
-    }
+            return framed(message != null ? message : Decoded.unread(payload, e), whole, payload); } }
+
+/** Returns false if more bytes are needed, and fails if a long frame does not start like a long message. */
+private boolean isLikely(Prefix.Frame frame, Format known) {
+if (checkedAt == in.position()) { return true; }
+int seen = Math.min(in.size(), frame.start() + SAMPLE_BYTES);
+if (seen < frame.start() + Checksums.BYTES) { return false; }
+Input sample = Input.unfinished(in.copy(0, seen));
+boolean goesOn = Format.of(sample, frame.start()) == known && (!known.hasScanner() || known.scanner(frame.start()).end(sample) < 0);
+Unreadable.unless(goesOn, "a length does not match its message");
+checkedAt = seen == frame.start() + SAMPLE_BYTES ? in.position() : -1;
+return checkedAt >= 0;
+}
 
     @Override
     boolean isBetweenMessages() {

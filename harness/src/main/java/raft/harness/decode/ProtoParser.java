@@ -1,5 +1,9 @@
 package raft.harness.decode;
 
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Set;
 import raft.harness.decode.ProtoFile.Field;
 import raft.harness.decode.ProtoFile.Shape;
 
@@ -22,13 +26,15 @@ final class ProtoParser {
                             + "])*+\\1?|-?[\\w.]++|\\S",
                     Pattern.DOTALL);
 
-    private final Deque<String> tokens = new ArrayDeque<>();
+    private static final Set<String> NO_FIELDS = Set.of("option", "reserved", "extensions", "extend", ";");
+
+private final Deque<String> tokens = new ArrayDeque<>();
     private final ProtoFile file;
     private String prefix = "";
-    private Shape plainShape = Shape.OPTIONAL;
+    private boolean isProto3;
 
     private ProtoParser(String path, String text) {
-        file = new ProtoFile(path, new HashMap<>(), new HashMap<>());
+        file = new ProtoFile(path, new ArrayList<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
         for (Matcher token = TOKEN.matcher(text.replace("\ufeff", "")); token.find(); ) {
             if (!token.group().startsWith("//") && !token.group().startsWith("/*")) {
                 tokens.add(token.group());
@@ -56,28 +62,18 @@ final class ProtoParser {
             service(prefix + tokens.pop());
         } else if (!type(prefix, 0)) {
             List<String> words = skipStatement();
-            boolean isProto3 = words.contains("\"proto3\"") || words.contains("'proto3'");
-            plainShape = isProto3 ? Shape.IMPLICIT : presence(words, plainShape);
-        }
-    }
+            if (words.getFirst().equals("import")) {
+file.imports().add(unquoted(words.get(words.size() - 2)));
+}
+isProto3 |= words.getFirst().equals("syntax") && unquoted(words.get(2)).equals("proto3");
+} }
 
-    /** Applies the option with which editions replace the word "optional". */
-    private static Shape presence(List<String> words, Shape otherwise) {
-        if (!words.contains("features.field_presence")) {
-            return otherwise;
-        }
-        return words.contains("IMPLICIT") ? Shape.IMPLICIT : Shape.OPTIONAL;
-    }
+private static String unquoted(String word) { return word.replaceAll("^[\"']|[\"']$", ""); }
 
     private boolean type(String scope, int depth) {
         Limits.checkDepth(depth);
-        if (accept("message")) {
-            String name = scope + tokens.pop();
-            Map<Integer, Field> fields = new TreeMap<>();
-            members(name, fields, plainShape, depth + 1);
-            file.types().put(name, new ProtoFile.Message(file, name, fields));
-            return true;
-        }
+        var _ = accept("export") || accept("local");
+if (accept("message")) { message(scope + tokens.pop(), depth); return true; }
         if (accept("enum")) {
             enumeration(scope + tokens.pop());
             return true;
@@ -85,51 +81,62 @@ final class ProtoParser {
         return false;
     }
 
-    private void members(String message, Map<Integer, Field> fields, Shape shape, int depth) {
-        expect("{");
-        while (!accept("}")) {
-            if (accept("oneof")) {
-                tokens.pop();
-                members(message, fields, Shape.OPTIONAL, depth + 1);
-            } else if (!type(message + ".", depth)) {
-                field(message, skipStatement(), fields, shape);
-            }
-        }
-    }
+    private void message(String name, int depth) {
+Map<Integer, Field> fields = new TreeMap<>();
+members(name, fields, Shape.SINGLE, depth + 1);
+file.types().put(name, new ProtoFile.Message(file.path(), name, fields));
+}
 
-    private void field(
-            String message, List<String> words, Map<Integer, Field> fields, Shape plain) {
-        int equals = words.indexOf("=");
-        if (equals < 2
-                || words.getFirst().equals("option")
-                || words.get(equals - 2).equals("group")) {
-            return;
-        }
-        String name = words.get(equals - 1);
-        String type = words.get(equals - 2);
-        Shape shape =
-                switch (words.getFirst()) {
-                    case "repeated" -> Shape.REPEATED;
-                    case "optional", "required" -> Shape.OPTIONAL;
-                    default -> presence(words, plain);
-                };
-        if (type.equals(">")) {
-            // The words are: map < key , value > name
-            type = name + "$Entry";
-            shape = Shape.MAP;
-            Map<Integer, Field> entry =
-                    Map.of(
-                            1,
-                            new Field("key", words.get(2), Shape.IMPLICIT),
-                            2,
-                            new Field("value", words.get(4), Shape.IMPLICIT));
-            file.types().put(message + "." + type, new ProtoFile.Message(file, message, entry));
-        }
-        fields.put(Integer.decode(words.get(equals + 1)), new Field(name, type, shape));
-    }
+private void members(String message, Map<Integer, Field> fields, Shape shape, int depth) {
+expect("{");
+while (!accept("}")) {
+if (accept("oneof")) {
+tokens.pop();
+members(message, fields, Shape.OPTIONAL, depth + 1);
+} else if (NO_FIELDS.contains(tokens.getFirst())) {
+skipStatement();
+} else if (!type(message + ".", depth)) {
+field(message, fields, label(shape), depth);
+}
+}
+}
+
+private Shape label(Shape plain) {
+if (accept("repeated")) { return Shape.REPEATED; }
+return (accept("optional") || accept("required")) && isProto3 ? Shape.OPTIONAL : plain;
+}
+
+private void field(String message, Map<Integer, Field> fields, Shape shape, int depth) {
+String type = tokens.pop();
+boolean isMap = accept("<");
+if (isMap) { type = mapEntry(message); }
+String name = tokens.pop();
+expect("=");
+int number = Integer.decode(tokens.pop());
+if (type.equals("group")) {
+while (!"{".equals(tokens.peek())) { tokens.pop(); }
+message(message + "." + name, depth);
+fields.put(number, new Field(name.toLowerCase(Locale.ROOT), name, shape, ""));
+return;
+}
+List<String> options = skipStatement();
+int preset = Collections.indexOfSubList(options, List.of("default", "="));
+fields.put(number, new Field(name, type, isMap ? Shape.MAP : shape, preset < 0 ? "" : unquoted(options.get(preset + 2))));
+}
+
+/** Declares the message that holds a key and a value, and returns its name. */
+private String mapEntry(String message) {
+Field key = new Field("key", tokens.pop(), Shape.SINGLE, "");
+expect(",");
+Field value = new Field("value", tokens.pop(), Shape.SINGLE, "");
+expect(">");
+String name = tokens.getFirst() + "$";
+file.types().put(message + "." + name, new ProtoFile.Message(file.path(), message + "." + name, Map.of(1, key, 2, value)));
+return name;
+}
 
     private void enumeration(String name) {
-        Map<Integer, String> names = new HashMap<>();
+        Map<Integer, String> names = new LinkedHashMap<>();
         expect("{");
         while (!accept("}")) {
             List<String> words = skipStatement();
@@ -144,7 +151,7 @@ final class ProtoParser {
         expect("{");
         while (!accept("}")) {
             if (accept("rpc")) {
-                String path = "/" + service + "/" + tokens.pop();
+                String name = tokens.pop(); String path = "/" + service + "/" + name;
                 expect("(");
                 boolean isStreaming = accept("stream");
                 String request = tokens.pop();
@@ -154,7 +161,7 @@ final class ProtoParser {
                         .put(
                                 path,
                                 new ProtoFile.Method(
-                                        file, service, request, tokens.pop(), isStreaming));
+                                        file.path(), service, name, request, tokens.pop(), isStreaming));
                 expect(")");
             }
             skipStatement();

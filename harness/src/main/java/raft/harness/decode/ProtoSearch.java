@@ -22,7 +22,7 @@ import java.util.zip.ZipFile;
 /** Finds and parses the .proto files of a project, with bounded work. */
 final class ProtoSearch extends SimpleFileVisitor<Path> {
     private static final Set<String> SKIPPED =
-            Set.of("node_modules", "site-packages", "__pycache__", "venv");
+            Set.of("node_modules", "site-packages", "__pycache__", "venv", "histories");
     private static final int DEPTH = 16;
     private static final int VISITS = 100_000;
     private static final int FILE_BYTES = 1 << 20;

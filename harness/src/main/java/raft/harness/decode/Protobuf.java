@@ -1,176 +1,196 @@
 package raft.harness.decode;
 
-import static raft.harness.decode.Values.NODES;
-
+import java.io.IOException;
+import tools.jackson.databind.node.ObjectNode;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.Locale;
+import tools.jackson.databind.JsonNode;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-
-import raft.harness.decode.ProtoFile.Enumeration;
+import java.util.Objects;
+import java.util.EnumSet;
+import static raft.harness.decode.Values.NODES;
 import raft.harness.decode.ProtoFile.Field;
 import raft.harness.decode.ProtoFile.Message;
 import raft.harness.decode.ProtoFile.Shape;
+import raft.harness.decode.ProtoFile.Enumeration;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import com.google.protobuf.WireFormat.FieldType;
+import com.google.common.primitives.Doubles;
+import java.math.BigInteger;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
-
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-
-/** Parses one protobuf message. A field that does not match its declaration makes it fail. */
+/** One protobuf message as JSON. A field that contradicts its declaration makes it fail. */
 final class Protobuf {
-    private static final int VARINT = 0;
-    private static final int FIXED_64 = 1;
-    private static final int SIZED = 2;
-    private static final int FIXED_32 = 5;
-    private static final int NOT_SCALAR = -1;
-    private static final String MISMATCH = "a message does not match its .proto file";
+static final String ENCODING = "protobuf";
 
-    private final Protos protos;
-    private final Limits limits = new Limits();
+private static final String MISMATCH = "a message does not match its .proto file";
+private static final int UNKNOWN_FIELDS_MAX = 20;
+private static final Map<String, FieldType> SCALARS = EnumSet.complementOf(EnumSet.of(FieldType.GROUP, FieldType.MESSAGE, FieldType.ENUM)).stream().collect(Collectors.toMap(type -> type.name().toLowerCase(Locale.ROOT), type -> type));
 
-    private Protobuf(Protos protos) {
-        this.protos = protos;
-    }
+final Message type;
+final ObjectNode body = NODES.objectNode();
 
-    static JsonNode read(byte[] bytes, Message type, Protos protos) {
-        return new Protobuf(protos).message(ByteBuffer.wrap(bytes), type, 1);
-    }
+private final Protos protos;
+private final CodedInputStream in;
+private final Limits limits = new Limits();
+private final Map<String, String> unknownFields = new TreeMap<>();
+private int fieldCount;
+private boolean hasOddValue;
 
-    private ObjectNode message(ByteBuffer bytes, Message type, int depth) {
-        bytes.order(ByteOrder.LITTLE_ENDIAN);
-        ObjectNode message = zeros(type, depth);
-        while (bytes.hasRemaining()) {
-            long tag = varint(bytes);
-            int wire = (int) (tag & 7);
-            Field field = type.fields().get(Math.toIntExact(tag >>> 3));
-            if (field == null) {
-                throw new Unreadable(MISMATCH);
-            }
-            ProtoFile.Type declared = declared(type, field);
-            int expected = declared instanceof Enumeration ? VARINT : wireOf(field.type());
-            if (field.shape() == Shape.REPEATED
-                    && wire == SIZED
-                    && expected != SIZED
-                    && expected != NOT_SCALAR) {
-                for (ByteBuffer packed = sized(bytes); packed.hasRemaining(); ) {
-                    add(message, field, value(packed, expected, field, declared, depth));
-                }
-            } else {
-                Unreadable.unless(wire == expected || expected == NOT_SCALAR, MISMATCH);
-                add(message, field, value(bytes, wire, field, declared, depth));
-            }
-        }
-        return message;
-    }
+private Protobuf(byte[] bytes, Message type, Protos protos) {
+this.in = CodedInputStream.newInstance(bytes);
+this.type = type;
+this.protos = protos;
+}
 
-    private ObjectNode zeros(Message type, int depth) {
-        limits.count(depth);
-        ObjectNode message = NODES.objectNode();
-        for (Field field : type.fields().values()) {
-            limits.count(depth);
-            ProtoFile.Type declared =
-                    field.shape() == Shape.IMPLICIT ? declared(type, field) : null;
-            if (field.shape() == Shape.REPEATED) {
-                message.putArray(field.name());
-            } else if (field.shape() == Shape.MAP) {
-                message.putObject(field.name());
-            } else if (declared instanceof Enumeration names) {
-                message.set(field.name(), constant(names, 0));
-            } else if (field.shape() == Shape.IMPLICIT && wireOf(field.type()) != NOT_SCALAR) {
-                message.set(
-                        field.name(),
-                        wireOf(field.type()) == SIZED
-                                ? NODES.stringNode("")
-                                : number(field.type(), 0));
-            }
-        }
-        return message;
-    }
+/** Returns null if the bytes are no such message. */
+static @Nullable Protobuf read(byte[] bytes, Message type, Protos protos) {
+Protobuf message = new Protobuf(bytes, type, protos);
+try {
+message.merge(message.body, type, 0, 1);
+return message;
+} catch (IOException | Unreadable e) {
+if (e instanceof Unreadable known && known.isLimit) { throw known; }
+return null;
+}
+}
 
-    private ProtoFile.@Nullable Type declared(Message owner, Field field) {
-        return wireOf(field.type()) == NOT_SCALAR
-                ? protos.type(owner.file(), owner.name(), field.type())
-                : null;
-    }
+Decoded decoded() { return Decoded.of(body, ENCODING).withUnnamed(unknownFields); }
 
-    private static void add(ObjectNode message, Field field, JsonNode value) {
-        switch (field.shape()) {
-            case REPEATED -> message.withArrayProperty(field.name()).add(value);
-            case MAP -> {
-                JsonNode entry = value.has("value") ? value.path("value") : NODES.objectNode();
-                Values.put(message.withObjectProperty(field.name()), value.path("key"), entry);
-            }
-            case IMPLICIT, OPTIONAL -> {
-                JsonNode earlier = message.replace(field.name(), value);
-                Unreadable.unless(
-                        earlier == null || !earlier.isObject(), "a message comes in parts");
-            }
-        }
-    }
+/** Returns how many fields were sent, at all levels. */
+int fieldCount() { return fieldCount; }
 
-    private JsonNode value(
-            ByteBuffer bytes, int wire, Field field, ProtoFile.@Nullable Type declared, int depth) {
-        limits.count(depth);
-        if (declared instanceof Message nested) {
-            Unreadable.unless(wire == SIZED, MISMATCH);
-            return message(sized(bytes), nested, depth + 1);
-        }
-        if (declared instanceof Enumeration names) {
-            return constant(names, (int) varint(bytes));
-        }
-        // A type from a missing import gives its number or its bytes.
-        return switch (wire) {
-            case VARINT -> number(field.type(), varint(bytes));
-            case FIXED_64 -> number(field.type(), bytes.getLong());
-            case FIXED_32 -> number(field.type(), bytes.getInt());
-            case SIZED -> Values.string(Values.take(bytes, varint(bytes)));
-            default -> throw new Unreadable(MISMATCH);
-        };
-    }
+/** Returns whether nothing suggests that the bytes were written with another declaration. */
+boolean fitsExactly() { return unknownFields.isEmpty() && !hasOddValue; }
 
-    private static JsonNode constant(Enumeration type, int number) {
-        String name = type.names().get(number);
-        return name == null ? Values.number(number) : NODES.stringNode(name);
-    }
+/** @param endTag 0 unless it is a group */
+private void merge(ObjectNode message, Message declared, int endTag, int depth) throws IOException {
+if (message.isEmpty()) { putDefaults(message, declared, depth); }
+for (int tag = in.readTag(); tag != endTag; tag = in.readTag()) {
+Unreadable.unless(tag != 0, MISMATCH);
+Field field = declared.fields().get(WireFormat.getTagFieldNumber(tag));
+if (field == null) { skip(declared, tag); } else { readField(message, field, protos.type(declared, field), tag, depth); }
+}
+}
 
-    private static int wireOf(String type) {
-        return switch (type) {
-            case "bool", "int32", "int64", "uint32", "uint64", "sint32", "sint64" -> VARINT;
-            case "double", "fixed64", "sfixed64" -> FIXED_64;
-            case "float", "fixed32", "sfixed32" -> FIXED_32;
-            case "string", "bytes" -> SIZED;
-            default -> NOT_SCALAR;
-        };
-    }
+private void skip(Message owner, int tag) throws IOException {
+boolean isNumber = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_VARINT;
+String value = isNumber ? Long.toString(in.readInt64()) : "data";
+Unreadable.unless(isNumber || in.skipField(tag), MISMATCH);
+if (unknownFields.size() < UNKNOWN_FIELDS_MAX) {
+unknownFields.put((owner.equals(type) ? "field" : "inner") + WireFormat.getTagFieldNumber(tag), value);
+}
+}
 
-    private static JsonNode number(String type, long bits) {
-        return switch (type) {
-            case "bool" -> NODES.booleanNode(bits != 0);
-            case "int32" -> NODES.numberNode((int) bits);
-            case "uint32", "fixed32" -> Values.number(bits & 0xffffffffL);
-            case "uint64", "fixed64" -> Values.unsigned(bits);
-            case "sint32", "sint64" -> Values.number((bits >>> 1) ^ -(bits & 1));
-            case "double" -> NODES.numberNode(Double.longBitsToDouble(bits));
-            case "float" -> NODES.numberNode((double) Float.intBitsToFloat((int) bits));
-            default -> Values.number(bits);
-        };
-    }
+private void readField(ObjectNode message, Field field, ProtoFile.@Nullable Type declared, int tag, int depth) throws IOException {
+fieldCount++;
+limits.count(depth);
+int wire = WireFormat.getTagWireType(tag);
+if (declared instanceof Message nested) {
+// A single message may come in parts.
+ObjectNode value = field.shape() != Shape.MAP && message.get(field.name()) instanceof ObjectNode earlier ? earlier : NODES.objectNode();
+readNested(value, nested, tag, depth + 1);
+add(message, field, value);
+return;
+}
+FieldType scalar = declared != null ? FieldType.ENUM : SCALARS.getOrDefault(field.type(), ofMissingImport(wire));
+if (wire == scalar.getWireType()) {
+add(message, field, value(scalar, declared));
+return;
+}
+Unreadable.unless(field.shape() == Shape.REPEATED && wire == WireFormat.WIRETYPE_LENGTH_DELIMITED, MISMATCH);
+int outer = in.pushLimit(in.readRawVarint32());
+while (!in.isAtEnd()) {
+limits.count(depth);
+add(message, field, value(scalar, declared));
+}
+in.popLimit(outer);
+}
 
-    private static ByteBuffer sized(ByteBuffer bytes) {
-        int length = Math.toIntExact(varint(bytes));
-        ByteBuffer slice = bytes.slice(bytes.position(), length);
-        bytes.position(bytes.position() + length);
-        return slice.order(ByteOrder.LITTLE_ENDIAN);
-    }
+private static FieldType ofMissingImport(int wire) {
+return wire == WireFormat.WIRETYPE_VARINT ? FieldType.INT64 : FieldType.BYTES;
+}
 
-    private static long varint(ByteBuffer bytes) {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE; shift += 7) {
-            byte b = bytes.get();
-            value |= (b & 0x7fL) << shift;
-            if (b >= 0) {
-                return value;
-            }
-        }
-        throw new Unreadable(MISMATCH);
-    }
+private void readNested(ObjectNode value, Message declared, int tag, int depth) throws IOException {
+int wire = WireFormat.getTagWireType(tag);
+if (wire == WireFormat.WIRETYPE_START_GROUP) {
+merge(value, declared, tag - wire + WireFormat.WIRETYPE_END_GROUP, depth);
+return;
+}
+Unreadable.unless(wire == WireFormat.WIRETYPE_LENGTH_DELIMITED, MISMATCH);
+int outer = in.pushLimit(in.readRawVarint32());
+merge(value, declared, 0, depth);
+in.popLimit(outer);
+}
+
+private static void add(ObjectNode message, Field field, JsonNode value) {
+switch (field.shape()) {
+case REPEATED -> message.withArrayProperty(field.name()).add(value);
+case MAP -> message.withObjectProperty(field.name()).set(value.path("key").asString(""), value.has("value") ? value.path("value") : NODES.objectNode());
+case SINGLE, OPTIONAL -> message.set(field.name(), value);
+}
+}
+
+private JsonNode value(FieldType scalar, ProtoFile.@Nullable Type declared) throws IOException {
+if (declared instanceof Enumeration constants) {
+int number = in.readEnum();
+String name = constants.names().get(number);
+hasOddValue |= name == null;
+return name == null ? Values.number(number) : NODES.stringNode(name);
+}
+return switch (scalar) {
+case BOOL -> { long bits = in.readInt64(); hasOddValue |= bits >>> 1 != 0; yield NODES.booleanNode(bits != 0); }
+case INT32 -> Values.number(in.readInt32());
+case INT64 -> Values.number(in.readInt64());
+case UINT32, UINT64 -> Values.unsigned(in.readUInt64());
+case SINT32, SINT64 -> Values.number(in.readSInt64());
+case FIXED32 -> Values.number(Integer.toUnsignedLong(in.readFixed32()));
+case FIXED64 -> Values.unsigned(in.readFixed64());
+case SFIXED32 -> Values.number(in.readSFixed32());
+case SFIXED64 -> Values.number(in.readSFixed64());
+case FLOAT -> NODES.numberNode((double) in.readFloat());
+case DOUBLE -> NODES.numberNode(in.readDouble());
+default -> {
+byte[] bytes = in.readByteArray();
+hasOddValue |= scalar == FieldType.STRING && bytes.length > 0 && (bytes[0] & 0xff) < ' ';
+yield Values.string(bytes);
+}
+};
+}
+
+private void putDefaults(ObjectNode message, Message declared, int depth) {
+for (Field field : declared.fields().values()) {
+limits.count(depth);
+JsonNode value = switch (field.shape()) {
+case REPEATED -> NODES.arrayNode();
+case MAP -> NODES.objectNode();
+case SINGLE -> defaultOf(declared, field);
+case OPTIONAL -> null;
+};
+if (value != null) { message.set(field.name(), value); }
+}
+}
+
+private @Nullable JsonNode defaultOf(Message owner, Field field) {
+String preset = field.preset();
+FieldType scalar = SCALARS.get(field.type());
+if (scalar == null) {
+return protos.type(owner, field) instanceof Enumeration constants
+ ? NODES.stringNode(preset.isEmpty() ? constants.names().values().stream().findFirst().orElse("") : preset) : null;
+}
+return switch (scalar.getJavaType()) {
+case BOOLEAN -> NODES.booleanNode(preset.equals("true"));
+case INT, LONG -> preset.isEmpty() ? Values.number(0) : integer(preset);
+case FLOAT, DOUBLE -> NODES.numberNode(Objects.requireNonNullElse(Doubles.tryParse(preset), 0.0));
+default -> NODES.stringNode(preset);
+};
+}
+
+private static JsonNode integer(String written) {
+String digits = written.replaceFirst("0[xX]", "");
+int radix = !digits.equals(written) ? 16 : written.matches("-?0.+") ? 8 : 10;
+return Values.number(new BigInteger(digits, radix));
+}
 }

@@ -1,5 +1,6 @@
 package raft.harness.decode;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one direction on the assumption that it has a certain encoding. */
@@ -28,7 +29,13 @@ abstract class Reader {
         return message.bytes() != null;
     }
 
-    /** Tells this reader that its last message has won. */
+    /** Returns how much memory it holds beside its input. */
+long heldBytes() { return 0; }
+
+/** Returns the further readers that the bytes so far suggest, each once. */
+List<Reader> suggestions() { return List.of(); }
+
+/** Tells this reader that its last message has won. */
     void chosen() {}
 
     /** Returns whether the direction may end here without losing a part of a message. */

@@ -48,7 +48,8 @@ final class Values {
         String name = key.isString() ? key.stringValue() : key.toString();
         // Keys inside keys would double their escapes at each level.
         Unreadable.unless(key.isString() || name.length() <= 1024, "a key of a map is too long");
-        Unreadable.unless(map.replace(name, value) == null, "a map has the same key twice");
+        // Python tells the keys 1 and "1" apart.
+map.set(map.has(name) ? name + "#" + map.size() : name, value);
     }
 
     /** Returns the body of a call: its only parameter if that is a struct, or all parameters. */

@@ -99,4 +99,6 @@ final class WebSocketReader extends Reader {
     boolean isBetweenMessages() {
         return in.size() == 0 && fragments == null;
     }
+
+@Override long heldBytes() { return fragments == null ? 0 : 2L * fragments.size(); }
 }

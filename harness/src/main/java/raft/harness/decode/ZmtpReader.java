@@ -126,4 +126,6 @@ final class ZmtpReader extends Reader {
     boolean isBetweenMessages() {
         return !isGreeted ? isZmtp : in.size() == 0 && parts.isEmpty();
     }
+
+@Override long heldBytes() { return partBytes; }
 }

@@ -40,7 +40,7 @@ public final class Understanding {
         this.current = current;
     }
 
-    void see(Rpc rpc) {
+    void see(Rpc rpc) { if (rpc.body.isMissingNode()) { return; }
         Reading reading = current.get();
         messageCount++;
         if (messageCount == 1 || (wasCalm && !reading.isCalm())) {
@@ -140,7 +140,9 @@ public final class Understanding {
             if (!reading.whyOff(need).isEmpty()) {
                 return reading.whyOff(need);
             }
-            if (!reading.isOn(need)) {
+            // No name can help with data that was not read.
+if (!reading.isOn(need) && !reading.whyOff(Aspect.COMPLETE).isEmpty()) { return reading.whyOff(Aspect.COMPLETE); }
+if (!reading.isOn(need)) {
                 return messageCount == 0 ? "the lab saw no message" : UNCONFIRMED;
             }
         }

@@ -1,5 +1,6 @@
 package raft.harness.wire;
 
+import raft.harness.decode.Backlog;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.decode.Connection;
@@ -21,7 +22,7 @@ final class Conversation implements Connection.Listener {
     private final ObservedNode caller;
     private final Transcript.Port port;
     private final Transcript transcript;
-    private final Connection decoder;
+    private final Connection decoder; private final Backlog backlog;
     private final Map<Side, Stream> streams = new EnumMap<>(Side.class);
     private final Set<Side> unreadable = EnumSet.noneOf(Side.class);
     private final Set<Side> closed = EnumSet.noneOf(Side.class);
@@ -44,7 +45,7 @@ final class Conversation implements Connection.Listener {
         this.port = port;
         this.transcript = transcript;
         this.streams.put(Side.CALLER, new Stream(opening.sequence(), caller.life()));
-        this.decoder = decoders.open(this);
+        this.backlog = decoders.backlog(); this.decoder = decoders.open(this);
     }
 
     boolean wasOpenedBy(Packet opening) {
@@ -85,16 +86,20 @@ final class Conversation implements Connection.Listener {
         long end = stream.position(segment) + segment.dataLength();
         if (!stream.add(
                 segment, (bytes, from, length) -> read(side, stream, bytes, from, length))) {
-            transcript.missed("too much data was under way on one connection");
-            streams.remove(side);
-        }
+            drop(side); }
+backlog.hold(stream, stream.earlyBytes(), () -> drop(side));
         if (stream.isClosed() && closed.add(side)) {
             decoder.closed(side);
         }
         return () -> stream.arrivedUpTo(end);
     }
 
-    private void read(Side side, Stream stream, byte[] bytes, int from, int length) {
+    private void drop(Side side) {
+transcript.missed("too much data was under way between the nodes");
+streams.remove(side);
+}
+
+private void read(Side side, Stream stream, byte[] bytes, int from, int length) {
         decoder.read(side, bytes, from, length);
         if (unreadable.contains(side)) {
             ObservedNode to = node(side == Side.CALLER ? Side.LISTENER : Side.CALLER);
@@ -115,8 +120,7 @@ final class Conversation implements Connection.Listener {
                         node(sender),
                         to,
                         stream.life,
-                        message.label(),
-                        message.body(),
+                        message.label(), message.whole(),
                         nanos / 1_000_000);
         pair(sender, message, said);
         stream.whenArrived(

@@ -99,7 +99,7 @@ final class Network {
                                         to.node(),
                                         life,
                                         message.label(),
-                                        message.body(),
+                                        message.whole(),
                                         packet.nanos / 1_000_000);
                         pair(new Call(from, to.node(), message.exchange()), message, said);
                         onArrival.add(transcript.sent(said, message, to, false, packet.nanos));

@@ -79,7 +79,9 @@ final class Stream {
         return earlyBytes <= EARLY_BYTES_MAX && underway.size() <= UNDERWAY_MAX;
     }
 
-    boolean isClosed() {
+    long earlyBytes() { return earlyBytes; }
+
+boolean isClosed() {
         return readCount >= length;
     }
 

@@ -1,5 +1,6 @@
 package raft.harness.wire;
 
+import raft.harness.decode.Backlog;
 import raft.harness.host.Shell;
 import raft.harness.messages.ObservedNode;
 
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
  * far behind, the capture ends; it never slows the nodes down.
  */
 final class Taps implements Source {
-    private static final long BACKLOG_BYTES_MAX = 128 << 20;
+    private static final long BACKLOG_BYTES_MAX = Backlog.BYTES_MAX;
     private static final long ANSWER_SECONDS = 60;
 
     private record Running(Tap tap, Shell shell, Answers answers) {}

@@ -59,7 +59,7 @@ final class Transcript {
             fresh.add(said);
         }
         if (message.bytes() != null) {
-            unreadable(port, "the body of a message has an unknown encoding");
+            unreadable(port, message.problem());
         } else if (!message.body().isEmpty()) {
             (said.isOfRaft() ? encodings : otherEncodings).add(message.encoding());
         }

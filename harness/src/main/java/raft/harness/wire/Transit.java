@@ -1,5 +1,6 @@
 package raft.harness.wire;
 
+import raft.harness.decode.Backlog;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.faults.ActiveFault;
@@ -30,7 +31,7 @@ final class Transit {
     /** The least time after which TCP repeats a lost segment. */
     private static final long REPEAT_NANOS = 200_000_000;
 
-    private static final long WAITING_BYTES_MAX = 64 << 20;
+    private static final long WAITING_BYTES_MAX = Backlog.BYTES_MAX / 2;
 
     /** One direction of a TCP connection. */
     record Flow(Link link, int fromPort, int toPort) {}
