@@ -37,7 +37,7 @@ final class Member implements Store, StateMachine {
               <pbcast.GMS join_timeout="1000"/>
               <FRAG2/>
               <raft.ELECTION/>
-              <raft.RAFT raft_id="%s" members="%s" log_dir="/data"
+              <raft.RAFT raft_id="%s" members="%s" log_dir="/data" log_use_fsync="true"
                          log_class="org.jgroups.protocols.raft.FileBasedLog" resend_interval="50"/>
               <raft.REDIRECT/>
             </config>

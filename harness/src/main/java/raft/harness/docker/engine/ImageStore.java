@@ -1,5 +1,6 @@
 package raft.harness.docker.engine;
 
+import java.util.concurrent.locks.ReentrantLock;
 import com.github.dockerjava.api.command.BuildImageCmd;
 import com.github.dockerjava.api.command.BuildImageResultCallback;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -36,6 +37,9 @@ import java.util.stream.Stream;
  * @param progress receives one sentence about each step that takes time
  */
 record ImageStore(Engine engine, Path project, Path cache, Consumer<String> progress) {
+/** The lock of a file keeps out only other processes. */
+private static final ReentrantLock IN_PROCESS = new ReentrantLock();
+
     private static final long BUILD_SECONDS = 300;
 
     /** A base image whose name does not depend on an argument of the build. */
@@ -80,6 +84,14 @@ record ImageStore(Engine engine, Path project, Path cache, Consumer<String> prog
      * lock file, so a long build does not hold up runs that need other images.
      */
     Closeable lock(String tag) throws IOException {
+IN_PROCESS.lock();
+try {
+Closeable file = lockFile(tag);
+return () -> { try { file.close(); } finally { IN_PROCESS.unlock(); } };
+} catch (IOException | RuntimeException e) { IN_PROCESS.unlock(); throw e; }
+}
+
+private Closeable lockFile(String tag) throws IOException {
         Files.createDirectories(cache);
         FileChannel channel =
                 FileChannel.open(
