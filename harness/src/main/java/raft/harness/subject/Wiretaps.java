@@ -1,5 +1,7 @@
 package raft.harness.subject;
 
+import raft.harness.system.ImageSource;
+import raft.harness.sim.world.PeerDecoder;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.decode.Decoders;
@@ -38,7 +40,7 @@ final class Wiretaps {
     static Equipment equipment(Choice choice, Setup setup, SystemUnderTest system)
             throws IOException {
         return setup.needs().relay() || system.reportsRaftState()
-                ? equipment(choice, setup, List.of(), null, () -> system.whyNoLeader().isEmpty())
+                ? equipment(choice, setup, List.of(), system.image() instanceof ImageSource.NodeJar ? new PeerDecoder() : null, () -> system.whyNoLeader().isEmpty())
                 : choice.nodes().equipment(setup);
     }
 

@@ -1,5 +1,6 @@
 package raft.harness.plan.episodes;
 
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -50,7 +51,10 @@ record Outline(RaftOperation operation, Phase phase, Interruption interruption, 
                     && interruption != Interruption.REGROUP
                     && (phase == Phase.ANSWERS_HELD) == (interruption == Interruption.MUTE);
         }
-        if (phase == Phase.UNSENT) {
+        if (operation == RaftOperation.CATCH_UP) {
+return victim == Victim.LEADER && Set.of(Interruption.SPLIT, Interruption.ISOLATE, Interruption.CRASH).contains(interruption);
+}
+if (phase == Phase.UNSENT) {
             return victim == Victim.LEADER
                     && interruption.cutsLinks()
                     && interruption != Interruption.MUTE;
