@@ -40,7 +40,7 @@ public abstract class FaultCommand extends Verb {
                             + ": "
                             + FaultWords.action(FaultEffect.of(action))
                             + doubt(fault.outcome()));
-            evidence(fault.outcome());
+            evidence(fault, fault.outcome(), false);
         }
         return fault.outcome().status() == Status.INSTALLED ? 0 : 2;
     }
@@ -60,7 +60,7 @@ public abstract class FaultCommand extends Verb {
                                         ? paint().good(" healed: ")
                                         : paint().unsure(" may still be active: "))
                                 + fault.words());
-                evidence(outcome);
+                evidence(fault, outcome, true);
             }
             status = gone ? status : 2;
         }
@@ -85,9 +85,12 @@ public abstract class FaultCommand extends Verb {
         };
     }
 
-    protected final void evidence(FaultOutcome outcome) {
+    protected final void evidence(FaultInForce fault, FaultOutcome outcome, boolean isHealed) {
         Paint paint = paint();
-        for (String line : EvidenceLines.brief(outcome.evidence())) {
+        // A firewall's proof lists all links, for each version of IP.
+boolean isProvenCut = fault.fault().action() instanceof FaultAction.Cut && outcome.status() == Status.INSTALLED && outcome.evidence().size() > 1;
+String proof = isHealed ? "proven: test packets pass on every link that is not cut" : "proven: test packets are dropped on the cut links, and pass on all others";
+for (String line : isProvenCut ? List.of(proof) : EvidenceLines.brief(outcome.evidence())) {
             say(TextLines.wrap("  ", line, width()).stream().map(paint::dim).toList());
         }
     }

@@ -114,7 +114,7 @@ public final class FaultCommands {
                                 + seconds(fault.sinceNanos())
                                 + doubt(fault.outcome()));
                 if (which.isEmpty()) {
-                    evidence(fault.outcome());
+                    evidence(fault, fault.outcome(), false);
                 } else {
                     fault.outcome().evidence().forEach(line -> say(paint().dim("  " + line)));
                 }

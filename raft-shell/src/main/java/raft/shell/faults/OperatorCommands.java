@@ -29,7 +29,7 @@ public final class OperatorCommands {
                 json(object(asked));
             } else {
                 say(typed + (done ? paint().good(": done") : doubt(asked.outcome())));
-                evidence(asked.outcome());
+                evidence(asked, asked.outcome(), false);
             }
             return done ? 0 : 2;
         }
