@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One kind of failure in one {@link Cell} of the nightly test matrix.
+ * A finding of a search, or else one kind of failure in one {@link Cell} of the matrix.
  *
  * <p>A failure is known if an earlier night has the same one, and new otherwise. Only nights whose
  * folders still exist are compared. An inconclusive test is not a failure.
  *
- * @param combination {@link Cell#id}
+ * @param combination {@link Cell#id}; "" for a finding of a search, which is the same in every cell
  * @param finding what is wrong, in a few words
  */
 record Finding(String combination, String finding) {
@@ -27,10 +27,11 @@ record Finding(String combination, String finding) {
      * Returns the failure that a test has found, or null if it found none.
      *
      * @param explanation the checker's explanation of a violation, or null
-     */
-    static @Nullable Finding of(String combination, Outcome outcome, @Nullable String explanation) {
+ * @param name see {@link NightRun#finding}
+ */
+    static @Nullable Finding of(String combination, Outcome outcome, @Nullable String explanation, @Nullable String name) {
         return switch (outcome) {
-            case VIOLATION ->
+            case VIOLATION -> name != null ? new Finding("", name) :
                     new Finding(
                             combination,
                             explanation == null ? "broken rule" : "contradicting answers");

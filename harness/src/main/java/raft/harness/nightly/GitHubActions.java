@@ -56,7 +56,7 @@ public final class GitHubActions {
     }
 
     private static String title(Finding failure, List<NightRun> runs) {
-        return (runs.getFirst().known() ? "Known" : "New") + " failure: " + failure.combination();
+        return (runs.getFirst().known() ? "Known" : "New") + " failure: " + runs.getFirst().cell();
     }
 
     private static void annotate(PrintWriter out, String title, String message) {

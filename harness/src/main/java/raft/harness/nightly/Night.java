@@ -202,30 +202,29 @@ public final class Night {
                         ? options.timeMillis()
                         : Math.max(CANARY_MILLIS_MIN, options.timeMillis());
         long seed = cell.seed(nightSeed(), round);
-        NightRun run =
-                launch(new PlannedTest(cell, name, round, seed, plantedBug, timeMillis, earlier));
+        for (NightRun run : launch(new PlannedTest(cell, name, round, seed, plantedBug, timeMillis, earlier))) {
         if (observer.stopRequested() && !run.isViolation() && !run.isValid()) {
             // The stop may have cut this test short. Discard it, so a resumed night repeats it.
             return;
         }
         results.add(run);
         observer.ends(run);
-        Retention.afterTest(run, results.runs());
-    }
+        Retention.afterTest(run, results.runs()); } }
 
-    private NightRun launch(PlannedTest planned) throws InterruptedException {
+    /** Returns one result, or one for each finding of its search. */
+private List<NightRun> launch(PlannedTest planned) throws InterruptedException {
         List<String> arguments = planned.arguments(options);
         List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of("--store", folder.runs().toString(), "--output", "json"));
         String repeat = ShellWords.lab(ShellWords.line(arguments));
         Path log = folder.log(planned.name(), planned.round());
         long begun = System.nanoTime();
-        JsonNode printed = null;
+        List<JsonNode> printed = List.of();
         String problem;
         try {
-            Duration limit = Duration.ofMillis(3 * planned.timeMillis() + GRACE_MILLIS);
+            Duration limit = Duration.ofMillis(3 * (planned.timeMillis() + (options.subject().searches() ? options.searchMillis(planned.cell()) : 0)) + GRACE_MILLIS);
             Finished ended = launcher.launch(all, log, limit);
-            printed = lastObject(ended.output());
+            printed = objects(ended.output()).stream().filter(node -> node.has("verdict")).toList();
             problem =
                     ended.exitStatus() < 0
                             ? "the test exceeded its time limit and was killed"
@@ -235,17 +234,10 @@ public final class Night {
             problem = "the test could not be started: " + e.getMessage();
         }
         double wallSeconds = (System.nanoTime() - begun) / 1e9;
-        return printed == null
-                ? planned.failed(List.of(problem + ": " + lastLine(log)), log, wallSeconds, repeat)
-                : planned.judged(printed, log, wallSeconds, repeat);
-    }
-
-    private static @Nullable JsonNode lastObject(String output) {
-        return objects(output).reversed().stream()
-                .filter(node -> node.has("verdict"))
-                .findFirst()
-                .orElse(null);
-    }
+        List<NightRun> runs = new ArrayList<>();
+for (JsonNode one : printed) { runs.add(planned.judged(one, log, runs.isEmpty() ? wallSeconds : 0, repeat)); }
+return runs.isEmpty() ? List.of(planned.failed(List.of(problem + ": " + lastLine(log)), log, wallSeconds, repeat)) : runs;
+}
 
     private static List<JsonNode> objects(String output) {
         List<JsonNode> found = new ArrayList<>();

@@ -1,5 +1,6 @@
 package raft.harness.nightly;
 
+import java.util.Objects;
 import raft.harness.judge.Outcome;
 import raft.harness.shards.Shard;
 import raft.harness.shards.ShardFolders;
@@ -52,7 +53,7 @@ public final class NightMerge {
                     first.path(), first.sharedOptions(), folder.path(), folder.sharedOptions());
             for (NightRun run : folder.done()) {
                 worst.merge(
-                        List.of(run.cell(), run.round()),
+                        List.of(run.cell(), run.round(), Objects.toString(run.finding(), "")),
                         new Source(run, folder),
                         (one, other) -> isWorse(other.run(), one.run()) ? other : one);
             }
@@ -63,7 +64,10 @@ public final class NightMerge {
                 score = better ? summary.scores() : score;
             }
         }
-        NightFolder night = NightFolder.create(root, whole, first.begin());
+        for (Source source : List.copyOf(worst.values())) {
+if (source.run().finding() != null) { worst.remove(List.of(source.run().cell(), source.run().round(), "")); }
+}
+NightFolder night = NightFolder.create(root, whole, first.begin());
         Set<Finding> earlier = Finding.before(root, first.begin(), whole.subject());
         NightResults results = new NightResults(root, whole, night);
         for (Source source : inOrder(worst.values(), whole)) {
@@ -126,7 +130,7 @@ public final class NightMerge {
     }
 
     private static void copyTree(Path from, Path to) throws IOException {
-        if (!Files.exists(from)) {
+        if (!Files.exists(from) || Files.isRegularFile(to)) {
             return;
         }
         Files.createDirectories(to.getParent());

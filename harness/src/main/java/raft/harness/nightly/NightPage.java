@@ -1,5 +1,6 @@
 package raft.harness.nightly;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.judge.Outcome;
@@ -107,8 +108,7 @@ public final class NightPage {
         failures();
         body.append(MessagesPart.of(summary.messageLines()));
         matrix(options.cells());
-        undecided();
-        cards();
+        undecided(); body.append(SituationsPart.of(summary, nights)); cards();
         if (nights.size() > 1) {
             body.append("<section id=\"trends\"><h2>Compared with earlier nights</h2>");
             body.append("<div id=\"plots\"></div></section>");
@@ -187,21 +187,21 @@ public final class NightPage {
     }
 
     /**
-     * Adds a group of tests that did not pass, all from one combination. Shows the reason only for
+     * Adds a group of tests that did not pass for the same reason. Shows the reason only for
      * the first test.
      */
     private void finding(String title, List<NightRun> same) {
         NightRun first = same.getFirst();
         body.append("<div class=\"finding\"><h3>").append(Html.verdict(first.verdict(), true));
-        body.append(' ').append(Html.text(first.cell())).append("</h3><p>");
+        body.append(' ').append(Html.text(Objects.requireNonNullElse(first.finding(), first.cell()))).append("</h3><p>");
         body.append(title.isEmpty() ? "" : "<b>" + Html.text(title) + "</b> ");
         body.append(Html.text(first.why())).append("</p>");
-        long all = runs.stream().filter(run -> run.cell().equals(first.cell())).count();
+        long all = runs.stream().filter(run -> first.finding() == null ? run.cell().equals(first.cell()) : !run.isCanary()).map(run -> run.cell() + run.round()).distinct().count();
         if (all > 1) {
             body.append("<p>In ").append(same.size()).append(" of ").append(all);
-            body.append(" tests of this combination.</p>");
+            body.append(first.finding() == null ? " tests of this combination.</p>" : " tests.</p>");
         }
-        for (NightRun run : same) {
+        for (NightRun run : first.finding() == null ? same : List.of(first)) {
             String href = page(run);
             if (!href.isEmpty()) {
                 body.append("<p><a href=\"").append(href).append("\">Report of seed ");

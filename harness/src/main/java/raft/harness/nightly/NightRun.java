@@ -1,5 +1,7 @@
 package raft.harness.nightly;
 
+import java.util.Map;
+import java.util.Objects;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,8 @@ import java.util.List;
  * @param searchedSeeds number of short simulated runs that came before the test
  * @param messageTotals what the messages of those runs and of the test have shown; null if the lab
  *     read none
+ * @param finding names the violation of a test with a search. Such a test has one record for each
+ * @param situations how often the test and its search reached each hard situation
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NightRun(
@@ -60,8 +64,7 @@ public record NightRun(
         String repeat,
         String explain,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) long searchedSeeds,
-        @Nullable CoverageTotals messageTotals) {
-    public NightRun {
+        @Nullable CoverageTotals messageTotals, @Nullable String finding, Map<String, Long> situations) { public NightRun { situations = Objects.requireNonNullElse(situations, Map.of());
         reasons = List.copyOf(reasons);
     }
 
@@ -124,13 +127,12 @@ public record NightRun(
                 isKnown,
                 repeat,
                 newExplain,
-                searchedSeeds,
-                messageTotals);
+                searchedSeeds, messageTotals, finding, situations);
     }
 
     /** Returns the failure that this test found, or null. For a canary, it is always null. */
     @Nullable Finding failure() {
-        return isCanary() ? null : Finding.of(cell, Outcome.of(verdict), explanation);
+        return isCanary() ? null : Finding.of(cell, Outcome.of(verdict), explanation, finding);
     }
 
     /** Returns one sentence that says why the test did not pass. */

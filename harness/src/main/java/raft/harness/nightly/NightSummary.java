@@ -1,5 +1,6 @@
 package raft.harness.nightly;
 
+import raft.harness.faults.GoalCounts;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ import java.util.stream.Stream;
  *     incomplete
  * @param problems what went wrong with the testing itself, for example a missed canary
  * @param messageTotals what the messages between nodes have shown; null if the lab read none
+ * @param situations how often each hard situation was reached
  */
 public record NightSummary(
         String verdict,
@@ -75,9 +77,10 @@ public record NightSummary(
         Map<String, Double> unavailableMillis,
         List<Shard> missing,
         List<String> problems,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoverageTotals messageTotals) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CoverageTotals messageTotals, Map<String, Long> situations) {
     public NightSummary {
-        // Summaries of older versions do not have this field.
+        // Summaries of older versions do not have these fields.
+situations = Objects.requireNonNullElse(situations, Map.of());
         missing = Objects.requireNonNullElse(missing, List.of());
     }
 
@@ -96,7 +99,7 @@ public record NightSummary(
         int known = (int) failures.stream().filter(same -> same.getFirst().known()).count();
         Map<String, Integer> counts = new LinkedHashMap<>();
         tests.forEach(run -> counts.merge(run.verdict(), 1, Integer::sum));
-        int tested = (int) tests.stream().map(NightRun::cell).distinct().count();
+        GoalCounts goals = new GoalCounts(); tests.forEach(run -> goals.addAll(GoalCounts.of(run.situations()))); int tested = (int) tests.stream().map(NightRun::cell).distinct().count();
         Outcome atLeast =
                 !problems.isEmpty()
                         ? Outcome.ERROR
@@ -133,13 +136,13 @@ public record NightSummary(
                 medians(tests, false),
                 List.copyOf(missing),
                 List.copyOf(problems),
-                messageTotals(tests).orNull());
+                messageTotals(tests).orNull(), goals.byLabel());
     }
 
     private static CoverageTotals messageTotals(List<NightRun> tests) {
         CoverageTotals unread = CoverageTotals.of(null);
         return tests.stream()
-                .filter(test -> test.messageTotals() != null || test.operations() > 0)
+                .filter(test -> test.messageTotals() != null || (test.operations() > 0 && test.finding() == null))
                 .map(test -> Objects.requireNonNullElse(test.messageTotals(), unread))
                 .reduce(CoverageTotals.NONE, CoverageTotals::plus);
     }

@@ -1,5 +1,8 @@
 package raft.harness.nightly;
 
+import java.util.Map;
+import tools.jackson.databind.node.MissingNode;
+import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.files.ShellWords;
@@ -55,7 +58,7 @@ record PlannedTest(
         ShellWords.add(
                 arguments,
                 "--search",
-                plantedBug == null && night.subject().searches() ? timeMillis + "ms" : null);
+                plantedBug == null && night.subject().searches() ? night.searchMillis(cell) + "ms" : null);
         for (String option : plantedBug == null ? night.subject().leftOut() : List.<String>of()) {
             arguments.subList(arguments.indexOf(option), arguments.indexOf(option) + 2).clear();
         }
@@ -80,9 +83,7 @@ record PlannedTest(
                 null,
                 reasons,
                 repeat,
-                NightRun.explain("", log),
-                0,
-                null);
+                NightRun.explain("", log), MissingNode.getInstance());
     }
 
     /**
@@ -98,7 +99,7 @@ record PlannedTest(
         }
         double seconds = results.path("seconds").asDouble(0);
         JsonNode explanation = results.path("explanation");
-        JsonNode messages = results.path(CoverageTotals.FIELD);
+        
         String run = results.path("run").asString("");
         return ended(
                 results.path("verdict").asString(""),
@@ -112,10 +113,7 @@ record PlannedTest(
                 RunFiles.objections(results),
                 results.path("repeat").asString(repeat),
                 NightRun.explain(run, log),
-                results.path("searchedSeeds").asLong(0),
-                messages.isObject()
-                        ? NightFolder.JSON.treeToValue(messages, CoverageTotals.class)
-                        : null);
+                results);
     }
 
     private NightRun ended(
@@ -130,9 +128,10 @@ record PlannedTest(
             List<String> reasons,
             String repeat,
             String explain,
-            long searchedSeeds,
-            @Nullable CoverageTotals messageTotals) {
-        Finding failure = Finding.of(name, Outcome.of(verdict), explanation);
+            JsonNode results) {
+JsonNode messages = results.path(CoverageTotals.FIELD);
+String finding = results.path("finding").stringValue(null);
+        Finding failure = Finding.of(name, Outcome.of(verdict), explanation, finding);
         return new NightRun(
                 verdict,
                 operations,
@@ -154,7 +153,14 @@ record PlannedTest(
                 failure != null && earlier.contains(failure),
                 repeat,
                 explain,
-                searchedSeeds,
-                messageTotals);
-    }
+                results.path("searchedSeeds").asLong(0), messages.isObject() ? NightFolder.JSON.treeToValue(messages, CoverageTotals.class) : null, finding, situations(results)); }
+
+/** The run of a finding is a part of its search, and must not count twice. */
+private static Map<String, Long> situations(JsonNode results) {
+Map<String, Long> counts = new LinkedHashMap<>();
+for (String field : results.has("finding") ? List.of("searchedSituations") : List.of("searchedSituations", "situations")) {
+results.path(field).forEachEntry((goal, count) -> counts.merge(goal, count.asLong(0), Long::sum));
+}
+return counts;
+}
 }

@@ -492,10 +492,7 @@ final class NightTest {
                 null,
                 List.of(),
                 false,
-                "",
-                "",
-                0,
-                null);
+                "", "", 0, null, null, Map.of());
     }
 
     @Test

@@ -55,7 +55,7 @@ final class MatrixOptions {
             defaultValue = "none,partition,kill,pause,all",
             paramLabel = "LIST",
             completionCandidates = Candidates.Faults.class,
-            description = "what to break (default: none,partition,kill,pause,all, where supported)")
+            description = "test these faults instead of searching")
     private List<String> faults = List.of();
 
     @Option(
@@ -72,7 +72,7 @@ final class MatrixOptions {
             split = ",",
             defaultValue = "3,5",
             paramLabel = "N",
-            description = "cluster sizes (default: 3,5)")
+            description = "cluster sizes (default: the search chooses; otherwise 3,5)")
     private List<Integer> nodes = List.of(3, 5);
 
     @Option(
@@ -105,6 +105,9 @@ final class MatrixOptions {
     /** What the user's client program can do, or null if that is unknown or there is none. */
     private @Nullable Offer offer;
 
+/** Whether there are more shards than a night with searches has combinations. */
+private boolean needsAllCells;
+
     /**
      * Returns what is under test.
      *
@@ -133,7 +136,7 @@ final class MatrixOptions {
                 "--waive",
                 waive.waived().isEmpty() ? null : Promise.labels(waive.waived()));
         List<String> leftOut =
-                new ArrayList<>(subject.nodes().isEmpty() ? List.of() : List.of("--nodes"));
+                new ArrayList<>(subject.nodes().isEmpty() && !leavesSizeOpen(subject) ? List.of() : List.of("--nodes"));
         // A test could miss a rate that it is given, although the user never asked for it.
         if (!isGiven("--rate")) {
             leftOut.add("--rate");
@@ -144,15 +147,17 @@ final class MatrixOptions {
         return new NightOptions.Tested(
                 arguments,
                 subject.identity(),
-                searches(subject),
-                leftOut,
+                searches(), leftOut,
                 asked().stream().filter(workload -> !whyNot(subject, workload).isEmpty()).toList());
     }
 
-    /** The user's program shows its bugs sooner in many short runs than in a matrix of faults. */
-    private boolean searches(Subject subject) {
-        return !isGiven("--faults");
-    }
+    /** A search shows bugs sooner than a matrix of faults. */
+private boolean searches() { return !isGiven("--faults") && !needsAllCells; }
+
+/** A search tries more sizes than a matrix has. The test after it has its usual size. */
+private boolean leavesSizeOpen(Subject subject) {
+return searches() && !isGiven("--nodes") && subject.choice().bin() == null && subject.takesAnySize();
+}
 
     /**
      * Returns the kinds of cluster.
@@ -181,10 +186,16 @@ final class MatrixOptions {
     }
 
     /** Returns the combinations that the subject supports. */
-    List<Cell> matrix(Subject subject, List<String> kinds) {
+    List<Cell> matrix(Subject subject, List<String> kinds, int shardCount) {
+needsAllCells = false;
+needsAllCells = matrix(subject, kinds).size() < shardCount;
+return matrix(subject, kinds);
+}
+
+private List<Cell> matrix(Subject subject, List<String> kinds) {
         require(subject.nodes().isEmpty() || !isGiven("--nodes"), Subjects.FIXED_NODES);
         List<Integer> sizes = subject.nodes().isEmpty() ? nodes : List.of(subject.nodes().size());
-        for (int count : sizes) {
+        sizes = subject.nodes().isEmpty() && leavesSizeOpen(subject) ? List.of(sizes.getLast()) : sizes; for (int count : sizes) {
             require(count >= 1 && count <= 9, "--nodes must be between 1 and 9, got " + count);
         }
         return Cell.matrix(workloads(subject), faults(subject), kinds, sizes).stream()
@@ -274,7 +285,7 @@ final class MatrixOptions {
                 subject.choice().bin() != null && subject.lacks().contains(Family.KILL)
                         ? ALL_BUT_KILLS
                         : "all";
-        if (searches(subject)) {
+        if (searches()) {
             return List.of(all);
         }
         return faults.stream()

@@ -287,7 +287,7 @@ public class NightlyCommand implements Callable<Integer>, ProjectFile.User {
         require(keepNights >= 1, "--keep-nights must be at least 1, got " + keepNights);
         require(rate > 0, "--rate must be positive, got " + rate);
         List<String> kinds = combinations.kinds(subject, shards.isLocal());
-        List<Cell> matrix = combinations.matrix(subject, kinds);
+        List<Cell> matrix = combinations.matrix(subject, kinds, shards.count());
         require(
                 shards.shard.of() <= matrix.size(),
                 "--shard: this matrix has only " + matrix.size() + " combinations");

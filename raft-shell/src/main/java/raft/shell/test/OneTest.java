@@ -1,5 +1,6 @@
 package raft.shell.test;
 
+import raft.harness.plan.Scenario;
 import com.google.common.base.Suppliers;
 
 import org.jspecify.annotations.Nullable;
@@ -45,12 +46,12 @@ final class OneTest {
         this.subject = request.subject();
         this.program = request.program();
         int size = settings.members().size();
-        this.run =
+        Scenario repeated = request.repeated(); this.run =
                 new SubjectRun(
                         subject,
                         settings,
                         program == null
-                                ? SimOptions.defaults(settings.seed(), size)
+                                ? repeated == null ? SimOptions.defaults(settings.seed(), size) : repeated.options()
                                 : program.simulated(settings, request.repeated()),
                         program == null
                                 ? null

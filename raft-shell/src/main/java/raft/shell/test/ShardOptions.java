@@ -132,7 +132,10 @@ final class ShardOptions {
         }
     }
 
-    /** Returns whether the search runs on this machine. If it does not, call {@link #collect}. */
+    /** Returns into how many parts the user splits the work. */
+int count() { return isLocal() || shards == null ? shard.of() : shards; }
+
+/** Returns whether the search runs on this machine. If it does not, call {@link #collect}. */
     boolean isLocal() {
         return parts.isEmpty() && on == null;
     }

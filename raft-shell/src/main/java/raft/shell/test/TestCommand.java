@@ -1,5 +1,6 @@
 package raft.shell.test;
 
+import raft.harness.plan.episodes.OutlinePosition;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
@@ -314,18 +315,18 @@ public final class TestCommand
             return request;
         }
         Subject subject = request.subject();
-        require(
-                !(subject.choice().isOwnNode() && subject.isVirtual()),
-                "to search the simulation of our own node, use 'raft search'");
+        
         subject.prepare(request.members());
         SearchOptions options = SearchConsole.options(subject, root());
         String workload = request.asked().workload();
         options.workload = workload.equals(Scenario.REGISTER) ? null : workload;
         options.nodes = keepsSize() || subject.isVirtual() ? request.members().size() : 0;
-        options.waived = request.asked().waived();
+        if (!subject.nodes().isEmpty() || (subject.isVirtual() && request.program() == null)) { options.nodes = 0; }
+options.waived = request.asked().waived();
         options.firstSeed = firstSeed;
         options.budget = budget;
-        options.failsFast = true;
+        // In a night, a known bug must not hide the next one.
+options.failsFast = subject.isVirtual() || OutlinePosition.read(root()) == null;
         options.isSaved = false;
         if (subject.isVirtual()) {
             options.jobs = Runtime.getRuntime().availableProcessors();
@@ -354,8 +355,7 @@ public final class TestCommand
         }
         status = ExitStatus.VIOLATION;
         if (output == OutputForm.JSON) {
-            printer()
-                    .printJson(clusters.runs().getFirst().results(), searched, CoverageTotals.NONE);
+            printer().printFindings(options.failsFast ? clusters.findings().subList(0, 1) : clusters.findings(), result.totals());
         } else {
             SimOutput.printWrapped(
                     spec.commandLine().getOut(), SearchReport.conclusion(result, clusters));
@@ -372,7 +372,7 @@ public final class TestCommand
             return request;
         }
         long failed = result.failures().getFirst().seed();
-        tell(count + "seed " + failed + " failed, and runs again");
+        tell(count + "seed " + failed + " failed, and runs again"); searchGates = List.of(new Gate("search", false, "seed " + failed + " failed in the search, but not in its repetition"));
         return request.repeating(ScenarioFile.read(result.folder().wholeScenario(failed)));
     }
 

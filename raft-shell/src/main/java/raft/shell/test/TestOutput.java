@@ -1,5 +1,6 @@
 package raft.shell.test;
 
+import raft.harness.search.Finding;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
@@ -79,7 +80,7 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         PrintWriter out = command.getOut();
         ProgramTest program = test.request.program();
         if (form == OutputForm.JSON) {
-            printJson(results, searched, CoverageTotals.of(results.messages()));
+            printJson(results, searched, CoverageTotals.of(results.messages()), searched == null ? null : Finding.nameOf(results));
         } else {
             Explained explained = explained(results, command.getErr());
             int width = columns();
@@ -179,8 +180,8 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
     /**
      * @param ofTest what the messages have shown after the search
      */
-    void printJson(Results results, @Nullable SearchTotals searched, CoverageTotals ofTest) {
-        ObjectNode json = JsonMapper.shared().valueToTree(results);
+    private void printJson(Results results, @Nullable SearchTotals searched, CoverageTotals ofTest, @Nullable String finding) { ObjectNode json = JsonMapper.shared().valueToTree(results);
+if (finding != null) { json.put("finding", finding); }
         Explained explained = explained(results, command.getErr());
         if (explained != null) {
             json.set("diagnosis", JsonMapper.shared().valueToTree(explained.diagnosis()));
@@ -197,7 +198,14 @@ record TestOutput(CommandLine command, @Nullable Session session, OutputForm for
         command.getOut().flush();
     }
 
-    /** Prints the results of two systems or images in one table. */
+    /** Prints one line of JSON for each finding of a search. The first has the totals. */
+void printFindings(List<Finding> findings, SearchTotals searched) {
+for (int i = 0; i < findings.size(); i++) {
+printJson(findings.get(i).run().results(), i == 0 ? searched : null, CoverageTotals.NONE, findings.get(i).name());
+}
+}
+
+/** Prints the results of two systems or images in one table. */
     void compare(String one, Results first, String other, Results second) {
         if (form == OutputForm.TEXT) {
             Comparison.lines(one, first, other, second).forEach(command.getOut()::println);
