@@ -35,7 +35,7 @@ public class Client {
         Map<String, Object> fields = fields((Message) message);
         fields.remove("data");
         fields.put("type", message.getClass().getSimpleName());
-        fields.put(isAnswer ? "in_reply_to" : "msg_id", in.getInt(5));
+        fields.put(isAnswer ? "__answer__" : "__request__", in.getInt(5));
         return new RaftLab.Decoded(fields.containsKey("errorResponse") ? null : fields, end);
     }
 

@@ -143,4 +143,6 @@ final class BareReader extends Reader {
     }
 
 @Override long heldBytes() { return pickles.heldBytes(); }
+
+@Override boolean isPromising() { return scanner instanceof JsonScanner && Format.startsClearly(in, 0); }
 }

@@ -57,7 +57,7 @@ Direction direction = new Direction(Side.CALLER, List.of(values, this::ownReader
         Direction.Group plain =
                 (buffer, at) -> streamReaders(() -> new Input(buffer, at), side, link);
         Direction.Group others = (buffer, at) -> otherReaders(buffer, at, at == 0 ? greetedReaders(buffer, link) : List.of());
-return new Direction(side, List.of(plain, this::ownReader, others), backlog, filtered(listener));
+return new Direction(side, List.of(plain, this::ownReader, others),  backlog, filtered(listener));
     }
 
     private Connection.Listener filtered(Connection.Listener listener) {

@@ -1,5 +1,7 @@
 package raft.harness.decode;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 import raft.harness.decode.Connection.Side;
@@ -16,6 +18,8 @@ import java.util.List;
  * into reads. Readers that agree with the winner stay, because a short message cannot tell a varint
  * from a one-byte length. A weak message wins only when no other reader still waits for bytes. If
  * all readers fail, the next group of readers starts at the end of the last message.
+ *
+ * <p>A wrong reader may wait for a first message of megabytes. So the last group tries the same bytes meanwhile, as a reserve. Its readers win only with a strong message, and nobody waits for them.
  */
 final class Direction {
     /** Makes readers that start at a position. */
@@ -28,16 +32,16 @@ final class Direction {
 
     private static final class Candidate {
         final Reader reader;
-        @Nullable Decoded message;
+        boolean isInReserve; @Nullable Decoded message;
 
-        Candidate(Reader reader) {
+Candidate(Reader reader, boolean isInReserve) { this.isInReserve = isInReserve;
             this.reader = reader;
         }
     }
 
     private final Side side; private final Backlog backlog;
     private final Connection.Listener listener;
-    private final Iterator<Group> groups;
+    private final Deque<Group> groups;
     private final Buffer buffer = new Buffer();
     private final List<Candidate> candidates = new ArrayList<>();
 
@@ -45,11 +49,11 @@ final class Direction {
     private long settled;
 
     private @Nullable String cause;
-    private boolean isOver;
+    private boolean hasBegun; private boolean mayCallReserve; private boolean isOver;
 
-    Direction(Side side, List<Group> groups, Backlog backlog, Connection.Listener listener) {
-        this.side = side; this.backlog = backlog;
-        this.groups = groups.iterator();
+    Direction(Side side, List<Group> groups,  Backlog backlog, Connection.Listener listener) {
+        this.side = side;  this.backlog = backlog;
+        this.groups = new ArrayDeque<>(groups);
         this.listener = listener;
     }
 
@@ -91,17 +95,18 @@ account();
     private void deliver() {
         while (!isOver) {
             boolean wasCertain = advanceAll();
-            if (!candidates.isEmpty()) {
-                Decoded message = winner();
-                if (message == null) {
-                    break;
-                }
-                accept(message);
-            } else if (wasCertain || !groups.hasNext()) {
+            if (candidates.stream().anyMatch(one -> !one.isInReserve)) {
+Candidate winner = winner();
+Decoded message = winner == null ? null : winner.message;
+boolean isOpen = winner == null || message == null || winner.reader.isWeak(message);
+if (isOpen && !wasCertain && callReserve()) { continue; }
+if (winner == null || message == null) { break; }
+accept(message, winner.isInReserve);
+} else if (wasCertain || groups.isEmpty()) {
                 fail(cause != null ? cause : unknown());
             } else {
-                for (Reader reader : groups.next().readers(buffer, settled)) {
-                    candidates.add(new Candidate(reader));
+                mayCallReserve = !hasBegun; hasBegun = true; candidates.clear(); for (Reader reader : groups.removeFirst().readers(buffer, settled)) {
+                    candidates.add(new Candidate(reader, false));
                 }
             }
         }
@@ -110,16 +115,26 @@ account();
         }
     }
 
-    /** Lets each reader look for its next message. Returns whether one of them is certain. */
+    /** Returns whether that has added readers. A length often comes alone, and needs none. */
+private boolean callReserve() {
+if (!mayCallReserve || settled > 0 || buffer.size() <= Long.BYTES || hasFavourite()) { return false; }
+groups.getLast().readers(buffer, 0).forEach(reader -> candidates.add(new Candidate(reader, true)));
+mayCallReserve = false; return true; }
+
+private boolean hasFavourite() {
+return candidates.stream().anyMatch(one -> !one.isInReserve && (one.message == null ? one.reader.isPromising() : !one.reader.isWeak(one.message)));
+}
+
+/** Lets each reader look for its next message. Returns whether one of them is certain. */
     private boolean advanceAll() {
 for (int i = candidates.size() - 1; i >= 0; i--) {
-List<Reader> more = candidates.get(i).reader.suggestions();
-if (!more.isEmpty()) { candidates.addAll(i, more.stream().map(Candidate::new).toList()); }
+Candidate scout = candidates.get(i); List<Reader> more = scout.reader.suggestions();
+if (!more.isEmpty()) { candidates.addAll(i, more.stream().map(one -> new Candidate(one, scout.isInReserve)).toList()); }
 }
         for (Iterator<Candidate> all = candidates.iterator(); all.hasNext(); ) {
             Candidate candidate = all.next();
             boolean isAlive = advance(candidate);
-            if (candidate.reader.isCertain()) {
+            if (candidate.reader.isCertain() && !candidate.isInReserve) {
                 candidates.clear();
                 if (isAlive) {
                     candidates.add(candidate);
@@ -147,9 +162,9 @@ if (!more.isEmpty()) { candidates.addAll(i, more.stream().map(Candidate::new).to
             }
             return true;
         } catch (RuntimeException e) {
-            boolean isLimit = e instanceof Unreadable known && known.isLimit;
+            boolean isLimit = e instanceof Unreadable known && known.isLimit && !candidate.isInReserve;
             boolean isFirstOfOwn = reader instanceof PrivateReader && settled == 0 && cause == null;
-if (reader.isCertain() || isFirstOfOwn || isLimit) {
+if ((reader.isCertain() && !candidate.isInReserve) || isFirstOfOwn || isLimit) {
 cause = e instanceof Unreadable ? e.getMessage() : "a message is malformed";
 } else if (settled > 0 && cause == null) {
 cause = buffer.isClosed() ? CUT_SHORT : "the lab lost the framing; " + Decoded.REMEDY;
@@ -158,24 +173,28 @@ cause = buffer.isClosed() ? CUT_SHORT : "the lab lost the framing; " + Decoded.R
         }
     }
 
-    private @Nullable Decoded winner() {
-        Decoded strong = null;
-        Decoded weak = null;
-        boolean isAnyWaiting = false;
-        for (Candidate candidate : candidates) {
-            Decoded message = candidate.message;
-            if (message == null) {
-                isAnyWaiting = !buffer.isClosed();
-            } else if (candidate.reader.isWeak(message)) {
-                weak = weak == null ? message : weak;
-            } else if (strong == null || message.end() < strong.end()) {
-                strong = message;
-            }
-        }
-        return strong != null || isAnyWaiting ? strong : weak;
-    }
+    private @Nullable Candidate winner() {
+Candidate strong = null;
+Candidate weak = null;
+long strongEnd = Long.MAX_VALUE;
+boolean isAnyWaiting = false;
+for (Candidate candidate : candidates) {
+Decoded message = candidate.message;
+if (message == null) {
+isAnyWaiting |= !buffer.isClosed() && !candidate.isInReserve;
+} else if (candidate.reader.isWeak(message)) {
+weak = weak == null && !candidate.isInReserve ? candidate : weak;
+} else if (message.end() < strongEnd && !(candidate.isInReserve && hasFavourite())) {
+strong = candidate;
+strongEnd = message.end();
+}
+}
+return strong != null || isAnyWaiting ? strong : weak;
+}
 
-    private void accept(Decoded message) {
+private void accept(Decoded message, boolean isOfReserve) {
+candidates.removeIf(other -> other.isInReserve != isOfReserve);
+candidates.forEach(other -> other.isInReserve = false); if (isOfReserve) { groups.clear(); }
         candidates.removeIf(other -> other.message == null || other.message.end() != message.end());
         candidates.getFirst().reader.chosen();
         candidates.forEach(candidate -> candidate.message = null);

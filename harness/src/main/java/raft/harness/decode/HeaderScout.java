@@ -14,6 +14,8 @@ private static final int TEXT_BYTES_MAX = 12;
 /** So many bytes tell the format of a message. */
 private static final int START_BYTES = 4;
 
+private static final List<List<FrameHeader>> HEADERS = IntStream.rangeClosed(0, SIZE_MAX).mapToObj(FrameHeader::all).toList();
+
 private final Payloads payloads;
 private int size = 2;
 
@@ -24,8 +26,10 @@ List<Reader> suggestions() {
 List<Reader> readers = new ArrayList<>();
 for (; size <= SIZE_MAX && in.size() >= size + START_BYTES; size++) {
 if (Format.startsClearly(in, size) && !isText(Math.min(size, TEXT_BYTES_MAX))) {
-FrameHeader.all(size).stream().filter(this::fits).forEach(header -> readers.add(new PrefixedReader(in.fork(), header, payloads)));
+HEADERS.get(size).stream().filter(this::fits).forEach(header -> readers.add(new PrefixedReader(in.fork(), header, payloads)));
 }
+// All later starts are inside this message.
+size = in.has(size, "{\"") && Input.isLetter(in.at(size + 2)) ? SIZE_MAX : size;
 }
 return readers;
 }

@@ -16,7 +16,7 @@ private static final int UNSCANNED_BYTES_MAX = 8 << 10; private static final int
     private final Prefix prefix;
     private final Payloads payloads;
     private Format.@Nullable Scanner scanner;
-    private int valueEnd = -1; private long checkedAt = -1;
+    private int valueEnd = -1; private long checkedAt = -1; private boolean isAtObject;
 
     /** The format of the first message; null until that message is read. */
     private @Nullable Format format;
@@ -102,7 +102,7 @@ if (frame.length() > Limits.MESSAGE_BYTES) {
             boolean isScalar =
                     found == Format.MESSAGE_PACK && !MessagePack.isContainer(in.at(start));
             Unreadable.unless(!isScalar, "it is only a scalar");
-            scanner = found.scanner(start);
+            scanner = found.scanner(start); isAtObject = in.at(start) == '{';
         }
         if (valueEnd < 0) {
             valueEnd = scanner.end(in);
@@ -145,4 +145,6 @@ return checkedAt >= 0;
     boolean isBetweenMessages() {
         return in.size() == 0 || (format != null && Prefix.isTrailer(in));
     }
+
+@Override boolean isPromising() { return scanner instanceof JsonScanner && isAtObject; }
 }

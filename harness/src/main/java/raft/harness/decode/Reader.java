@@ -29,7 +29,10 @@ abstract class Reader {
         return message.bytes() != null;
     }
 
-    /** Returns how much memory it holds beside its input. */
+    /** Returns whether its unfinished first message begins too well to be chance. */
+boolean isPromising() { return false; }
+
+/** Returns how much memory it holds beside its input. */
 long heldBytes() { return 0; }
 
 /** Returns the further readers that the bytes so far suggest, each once. */

@@ -1,5 +1,6 @@
 package raft.harness.decode;
 
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static raft.harness.decode.Connection.Side.CALLER;
@@ -76,7 +77,7 @@ final class LimitsTest {
         // Each pair of opcodes doubles the value on the stack.
         String doubling = "2\206".repeat(50) + ".";
         assertThat(problems("\200\2N" + doubling))
-                .containsExactly("a message has more than 1000000 values");
+                .containsExactly("a message has more than " + Limits.VALUES + " values");
         String text = "X" + Wire.littleEndian(50_000, 4) + "x".repeat(50_000);
         assertThat(problems("\200\2" + text + doubling))
                 .containsExactly("a message is larger than 16 MB");
@@ -102,4 +103,29 @@ final class LimitsTest {
         connection.closed(CALLER);
         assertThat(problems).singleElement().asString().contains("full");
     }
+
+
+/** Runs in a process with a small heap. */
+static final class Flood {
+private Flood() {}
+
+public static void main(String[] arguments) {
+System.out.println(new Wire().call("\200\2]" + "]a".repeat(1_900_000) + ".").close().problems);
+byte[] piece = Wire.bytes("x".repeat(1 << 20));
+List<Wire> open = new ArrayList<>();
+for (int i = 0; i < 28; i++) {
+boolean isHttp = i % 2 == 0;
+Wire wire = new Wire().call(isHttp ? "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" : "\0\377\0\0{\"a\":\"");
+for (int count = 0; count < 12; count++) { wire.call(isHttp ? "100000\r\n" : "").send(CALLER, piece).call(isHttp ? "\r\n" : ""); }
+open.add(wire);
+}
+System.out.println(open.getFirst().problems + " " + new Wire().call("[7]").texts(CALLER));
+}
+}
+
+@Test void aSmallHeapSurvivesManyLargeMessages() throws Exception {
+Process flood = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin/java").toString(), "-Xmx256m", "-cp", System.getProperty("java.class.path"), Flood.class.getName()).redirectErrorStream(true).start();
+assertThat(Wire.latin(flood.getInputStream().readAllBytes())).contains("a pickle has too many values", "unfinished messages of all connections", "[[7]]");
+}
+
 }

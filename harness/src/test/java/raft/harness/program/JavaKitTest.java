@@ -1,5 +1,7 @@
 package raft.harness.program;
 
+import tools.jackson.databind.node.MissingNode;
+import raft.harness.decode.PrivateEncoding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,7 +57,8 @@ public class Client {
         new RaftLab().read(Client::act).write((node, key, value) -> act(node, key))
             .cas((node, key, old, value) -> old.equals("4"))
             .txn((node, steps) -> List.of(List.of(steps.get(0).element(), "8")))
-            .status(node -> "{\\"role\\":\\"leader\\",\\"term\\":3}").serve();
+            .decode(data -> data.length < 2 ? null : new RaftLab.Decoded(data[0] == 0 ? null : Map.of("term", 9 / data[1]), 2))
+                        .status(node -> "{\\"role\\":\\"leader\\",\\"term\\":3}").serve();
     }
 }
 """;
@@ -214,4 +217,13 @@ public class Client {
         assertThatThrownBy(() -> read(other, "7")).isInstanceOf(IOException.class);
         assertThat(read(client("a"), "7").get("value").asInt()).isEqualTo(7);
     }
+
+@Test void decodesSkipsAndAsksForMore() throws IOException {
+try (var decoder = new ClientDecoder(Kits.around(Kits.client(folder.resolve("Client.java").toString()), folder), folder.resolve("decode"))) {
+assertThat(decoder.decode(new byte[] {1})).isNull();
+assertThatThrownBy(() -> decoder.decode(new byte[] {1, 0})).hasMessageContaining("by zero");
+assertThat(decoder.decode(new byte[] {0, 1})).isEqualTo(new PrivateEncoding.First(MissingNode.getInstance(), 2));
+assertThat(decoder.decode(new byte[] {1, 3, 7})).isEqualTo(new PrivateEncoding.First(Message.JSON.readTree("{\"term\":3}"), 2));
+}
+}
 }

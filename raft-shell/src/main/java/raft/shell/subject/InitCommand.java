@@ -34,7 +34,7 @@ import java.util.stream.Stream;
         mixinStandardHelpOptions = true,
         header = "Write a client and an options file for your project",
         description =
-                "Write raft.options and a client into the current folder, for you to fill in. A"
+                "Write raft.options and a client into the current folder, for you to fill in. The client of a gRPC service is drafted from its .proto file. A"
                     + " solution to MIT's Raft lab needs nothing more. After a run whose messages"
                     + " the lab did not understand, draft raft.names. Existing files stay as they"
                     + " are.",
@@ -95,9 +95,13 @@ public final class InitCommand implements Callable<Integer> {
         // Many projects have a client of their own.
         String client =
                 java ? JAVA_CLIENT : Files.exists(Path.of(CLIENT)) ? "raftlab_" + CLIENT : CLIENT;
-        if (Files.exists(Path.of(client))) {
+        GrpcClient grpc = java ? null : GrpcClient.find(Path.of("").toAbsolutePath());
+if (Files.exists(Path.of(client))) {
             out.println("kept " + client);
-        } else {
+        } else if (grpc != null) {
+Files.writeString(Path.of(client), grpc.text(), StandardOpenOption.CREATE_NEW);
+out.println("wrote " + client + " from " + grpc.origin() + ": check it");
+} else {
             try (InputStream template =
                     InitCommand.class.getResourceAsStream((java ? JAVA_CLIENT : CLIENT) + ".txt")) {
                 Files.copy(Objects.requireNonNull(template), Path.of(client));
@@ -112,8 +116,7 @@ public final class InitCommand implements Callable<Integer> {
                         + (compose == null && (run == null || port == null)
                                 ? ": correct --run and --port"
                                 : ""));
-        if (!java
-                && Stream.of("pom.xml", "build.gradle", "build.gradle.kts")
+        if (!java && grpc == null && Stream.of("pom.xml", "build.gradle", "build.gradle.kts")
                         .map(Path::of)
                         .anyMatch(Files::exists)) {
             out.println(
